@@ -194,7 +194,11 @@ def fails_without_mutant(scenario: str) -> bool:
     with tempfile.NamedTemporaryFile("w", suffix=".ron") as file:
         file.write(scenario)
         file.flush()
-        return drive(0, "run", file.name).returncode not in (0, NO_VERDICT)
+        result = drive(0, "run", file.name)
+
+    if result.returncode not in (0, FAILED, NO_VERDICT):
+        sys.exit(f"a finding can't be replayed:\n{result.stderr}")
+    return result.returncode == FAILED
 
 
 def drive(mutant: int, *arguments: object) -> subprocess.CompletedProcess[str]:

@@ -65,7 +65,9 @@ fn hunt(seeds: u64, seconds: u64) -> ExitCode {
     for seed in (0..seeds).take_while(|_| began.elapsed().as_secs() < seconds) {
         let RandomRun { plan, report, .. } = hunter.run(seed);
         if let Some(failure) = Failure::of(&report) {
-            print!("seed {seed}: {}\n{}", failure.signature, scenario::write(&plan));
+            // The scenario begins in the second line, but the message of a panic may have several.
+            let signature = failure.signature.to_string().replace('\n', " ");
+            print!("seed {seed}: {signature}\n{}", scenario::write(&plan));
             return ExitCode::from(FAILED);
         }
         has_verdict |= report.verdict == RunVerdict::Pass;
