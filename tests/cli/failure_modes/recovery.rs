@@ -1,6 +1,8 @@
 //! A cluster has recovered only once its members catch up.
 
 use super::{Cluster, GOAL, exits, named, squall, stdout};
+use squall::Run;
+use squall::report::RunVerdict;
 use squall_fuzzer::failure_modes::SeedRun;
 
 #[test]
@@ -92,4 +94,14 @@ fn a_cluster_that_recovers_too_late_fails_but_is_not_said_to_stay_down() {
     let row = &cluster.table(&flags, 3)["failure_modes"][0];
     assert_eq!([&row["missed"][0]["demand"], &row["impact"]["course"]], ["recovery", "down"]);
     assert!(cluster.printed(&flags).contains("The cluster recovers, but up to"));
+}
+
+#[test]
+fn a_run_that_ends_early_counts_the_operations_that_were_open_at_the_end_of_its_schedule() {
+    // With this seed, service stops within the clients' timeout of that end.
+    let run = SeedRun::full(&Cluster::case("late-collapse").testbed(), 45_847);
+    let whole = Run::new(&run.plan).judge().bare_report();
+
+    assert_eq!(whole.verdict, RunVerdict::Expectation);
+    assert!(run.report.cut && run.observation.failed(), "{:?}", run.observation);
 }

@@ -6,6 +6,7 @@
 use crate::failure_modes::cluster::schedule::{CALM_SAMPLE, has_background_loss};
 use crate::failure_modes::draw::drawn_run::DrawnRun;
 use squall_core::plan::{Expectation, GroupName, Span};
+use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{
     Account, Expected, Judgement, Judges, NOTICEABLE_WAIT, PATIENCE, ServiceFigures, Window,
@@ -54,7 +55,7 @@ impl CalmRest<'_> {
         let holds = *verdict == Judgement::Held;
         let is_final = match (*expectation, self.open_span(*expectation)) {
             (Availability { at_least, .. } | AvailabilityFor { at_least, .. }, Some(span)) => {
-                return self.of_availability(at_least?.as_f64(), span, expectation.group());
+                return self.of_availability(at_least?, span, expectation.group());
             }
             (Latency { .. }, Some(_)) => {
                 holds && (self.sample().is_some() || self.has_first_leader && !self.loses_messages())
@@ -86,17 +87,17 @@ impl CalmRest<'_> {
     }
 
     /// Compares the seconds of service that are lost with those that an availability allows.
-    fn of_availability(&self, demanded: f64, span: Window, group: Option<GroupName>) -> Option<Judgement> {
+    fn of_availability(&self, demanded: Rate, span: Window, group: Option<GroupName>) -> Option<Judgement> {
         let Window { from, to } = span;
         let account = self.judges.metrics().account(self.now);
         let service = self.service(&account, from, group)?;
-        let (past, rest) =
-            (service.observed.as_secs_f64(), to.min(self.run.schedule.end).since(self.now).as_secs_f64());
-        let allowed = (1.0 - demanded) * (past + rest);
-        if seconds_lost(&service, -DEVIATIONS) > allowed {
+        let rest = to.min(self.run.schedule.end).since(self.now);
+        if is_out_of_reach(demanded, &service, rest) {
             return Some(Judgement::Failed);
         }
 
+        let (past, rest) = (service.observed.as_secs_f64(), rest.as_secs_f64());
+        let allowed = (1.0 - demanded.as_f64()) * (past + rest);
         let holds = if let Some(start) = self.sample() {
             let calm = self.service(&account, start, group)?;
             let unseen = if self.loses_messages() { UNSEEN_FAILURES / calm.operations as f64 } else { 0.0 };
@@ -129,6 +130,15 @@ impl CalmRest<'_> {
     }
 }
 
+/// Whether a run misses the `demanded` share even if it serves for the whole `rest` of its time.
+///
+/// Round timeouts often use up a round budget exactly, so this compares as the judge of the whole run does.
+fn is_out_of_reach(demanded: Rate, service: &ServiceFigures, rest: Duration) -> bool {
+    let whole = (service.observed + rest).nanos();
+    let lost = (seconds_lost(service, -DEVIATIONS) * 1e9).round() as u64;
+    !demanded.is_reached(whole.saturating_sub(lost), whole)
+}
+
 /// The time without service, or the time for which the failed operations stand if that is longer. The latter
 /// depends on the rate of operations, which is taken to be off by some `deviations`.
 fn seconds_lost(service: &ServiceFigures, deviations: f64) -> f64 {
@@ -136,4 +146,31 @@ fn seconds_lost(service: &ServiceFigures, deviations: f64) -> f64 {
     let failed = 1.0 - service.share_of_operations().unwrap_or(1.0);
     let error = deviations / (service.operations.max(1) as f64).sqrt();
     (observed - service.uptime.as_secs_f64()).max(observed * failed * (1.0 + error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_share_is_out_of_reach_only_once_more_than_its_budget_is_lost() {
+        let whole = Duration::from_secs(30);
+        for thousandths in 900..1_000 {
+            let demanded = Rate::new(thousandths as f64 / 1_000.0).expect("a share");
+            let budget = 30 * (1_000 - thousandths);
+
+            for past in (4_000..30_000).step_by(137) {
+                let is_missed_after = |lost: u64| {
+                    let mut service = ServiceFigures::default();
+                    service.observed = Duration::from_millis(past);
+                    service.uptime = Duration::from_millis(past - lost);
+                    let rest = Duration::from_nanos(whole.nanos() - service.observed.nanos());
+                    is_out_of_reach(demanded, &service, rest)
+                };
+
+                assert!(!is_missed_after(budget), "{demanded} after {past} ms");
+                assert!(is_missed_after(budget + 1), "{demanded} after {past} ms");
+            }
+        }
+    }
 }

@@ -11,7 +11,7 @@ use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::draw::drawn_run::DrawnRun;
 use crate::run::judged::JudgedRun;
 use squall_core::ids::{Index, NodeId, Term};
-use squall_core::time::Time;
+use squall_core::time::{Duration, Time};
 use squall_judges::report::{Expected, Judgement, Judges, Report};
 use std::iter::{successors, zip};
 
@@ -76,14 +76,19 @@ impl DrawnRun {
         let waits = successors(Some(judged), |wait| Some(wait.saturating_mul(2)));
         let decisions = waits.map(|wait| faults_end + wait).take_while(|time| *time < last);
         let asked = (earliest >= self.end_of_faults().unwrap_or(start) + judged).then_some(earliest);
+        let ends = [end, self.end_of_answers(), self.end_of_recovery()];
 
         let mut checkpoints = vec![start];
-        for decision in
-            decisions.chain(asked).chain([end, self.end_of_recovery()]).filter(|time| *time < last)
-        {
+        for decision in decisions.chain(asked).chain(ends).filter(|time| *time < last) {
             checkpoints.extend([Time::from_nanos(decision.nanos() - judged.nanos()), decision]);
         }
         checkpoints
+    }
+
+    /// When the last operation of the schedule has its answer or has timed out. Until then, a cluster that
+    /// does not serve everybody may still turn out to have failed within the schedule.
+    fn end_of_answers(&self) -> Time {
+        self.schedule.end + self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout)
     }
 
     /// The results of the expectations, if the run can end at the last of these looks.
@@ -95,7 +100,7 @@ impl DrawnRun {
 
         let is_overdue = now >= self.end_of_recovery();
         let is_normal = self.is_steady(judges, earlier)
-            && (is_overdue || now >= end || self.serves_everybody(judges, now));
+            && (is_overdue || now >= self.end_of_answers() || self.serves_everybody(judges, now));
         if !is_overdue && (!is_normal || judges.violations() > 0) {
             return None;
         }
