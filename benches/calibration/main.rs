@@ -38,7 +38,7 @@ fn main() {
             check != "harms",
         ),
         Some("false-alarms") => gate::measure_false_alarms(first.unwrap_or(80_000), count.unwrap_or(100)),
-        _ => table::measure(first.unwrap_or(16_000), count.unwrap_or(40)),
+        _ => table::measure(first.unwrap_or(17_000), count.unwrap_or(40)),
     }
 }
 
