@@ -161,7 +161,7 @@ fn nothing_of_a_generated_scenario_is_lost_in_reading() {
     for release in releases() {
         let is_generated = |file: &&String| {
             file.ends_with(".ron")
-                && ["resolved-", "shrunk", "canary-", "play-"].iter().any(|it| file.contains(it))
+                && ["resolved-", "shrunk", "canary-", "play-", "finding"].iter().any(|it| file.contains(it))
         };
         let all = files(release.folder.path());
         assert!(all.iter().filter(is_generated).count() >= 6);
@@ -196,6 +196,21 @@ fn findings_still_fail_and_can_be_shrunk() {
         exits(&release.squall(&format!("run {finding}")), 1);
         let shrunk = release.squall(&format!("shrink {finding} --runs 20"));
         assert!(stdout(&shrunk).contains("found: ("), "{}", stderr(&shrunk));
+    }
+}
+
+/// These runs lose writes under a waiver, have all expectations waived, or have their operations refused.
+#[test]
+fn findings_and_resolved_runs_keep_their_verdicts() {
+    let with_verdicts: Vec<_> =
+        releases().into_iter().filter(|it| it.path("verdicts.txt").exists()).collect();
+    assert!(!with_verdicts.is_empty());
+
+    for release in with_verdicts {
+        for line in release.read("verdicts.txt").lines() {
+            let (code, command) = line.split_once(' ').expect("an exit code and a command");
+            exits(&release.squall(command), code.parse().expect("a number"));
+        }
     }
 }
 

@@ -124,8 +124,52 @@ if has fuzz --save-baseline; then
         rm -r gate
     done
 fi
+if has explain --phase; then
+    # Runs that a stricter default could judge differently. Only what the program makes of these inputs is kept.
+    mkdir verdicts
+    cd verdicts
+    scenario() { # NAME FIELDS
+        echo "(format: 1, name: \"$1\", duration: \"4s\", clients: (count: 2, arrival: OpenLoop(rate: 20)), $2)" >"$1.ron"
+    }
+    scenario lost-writes 'cluster: (voters: 3), faults: [(at: "2s", for: "200ms", do: Amnesia(All))]'
+    scenario diverged 'cluster: (voters: 3, first_leader: 1), faults: [(at: "2s", do: Diverge(Node(1)))]'
+    scenario false-premise 'cluster: (voters: 3, first_leader: 2), faults: [(at: "2s", do: Crash(All))],
+        assume: [(nodes: [2, 3], state: LedBy(1), during: ("1s", "2s"))], expect: [Downtime(at_most: "1s")]'
+    scenario refused 'cluster: (voters: 3, spares: 1, raft: (max_learners: 0)),
+        faults: [(at: "1s", do: AddLearner(Node(4))), (at: "2s", do: Replace(old: Node(3), new: 4))]'
+    cat >unchecked.ron <<'RON'
+(
+    format: 1, name: "unchecked", duration: "6s", settle: "4s", cluster: (voters: [(3, 1)], unchecked: 1),
+    clients: (count: (2, 2), rate: (50, 100)),
+    storm: [(likely: 1, every: ("500ms", "1s"), for: ("500ms", "1s"), do: Corrupt(links: All, rate: 0.3, kind: BitFlip(1, 8)))],
+)
+RON
+    for input in *.ron; do
+        squall resolve "$input" --seed 0 --out "resolved-$input"
+        mv "$input" "$scratch"
+    done
+
+    # Both findings lose writes under a waiver, but fail for another reason.
+    sed 's/unchecked: 1/&, flush: ("5ms", "20ms"), bug: AckBeforeFlush/' "$scratch/unchecked.ron" >planted.ron
+    squall fuzz planted.ron --seeds 0..1 --shard 1/1 --jobs 1 --out "$scratch/planted" >/dev/null
+    mv "$scratch"/planted/*.ron finding.ron
+    sed 's/)$/, expect: [Downtime(at_most: "100ms")])/' "$scratch/lost-writes.ron" >outage.ron
+    squall shrink outage.ron --runs 1 --out shrunk-outage.ron
+    rm -r planted.ron outage.ron "${scratch:?}"/*
+    cd ..
+fi
 # Squall reads none of these again.
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
+
+# The exit codes of those runs, each with its command.
+if [ -d verdicts ]; then
+    for arguments in verdicts/*.ron "verdicts/finding.ron --set bug=None"; do
+        code=0
+        # shellcheck disable=SC2086 # The last entry has several arguments.
+        "$program" run $arguments >/dev/null || code=$?
+        echo "$code run $arguments"
+    done >verdicts.txt
+fi
 
 # Every command with its flags, and their values where they are listed.
 for command in $(squall -h | sed -n -e '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' -e 's/^About Squall itself://p' | tr -d , | grep -vx help); do
