@@ -132,6 +132,7 @@ fn links_that_flap_are_one_row_and_what_lasts_no_time_has_no_end() {
         spread: Duration::ZERO,
         end: End::Never,
         action,
+        refused: false,
     };
     let shape = Shape::Isolate(Target::Node(NodeId(1)));
     plan.faults = vec![

@@ -49,7 +49,7 @@ fn storm(voters: u32, seed: u64) -> Plan {
             _ => Action::Crash(one),
         };
         let (start, spread) = (Start::At(at), Duration::ZERO);
-        faults.push((at, Fault { id: None, start, spread, end, action }));
+        faults.push((at, Fault { id: None, start, spread, end, action, refused: false }));
     }
     // An attacker without the key sends forbidden requests.
     plan.cluster.integrity = Integrity::Keyed { secret: "storm".to_string() };
@@ -57,7 +57,7 @@ fn storm(voters: u32, seed: u64) -> Plan {
     let start = Start::At(Time::ZERO);
     faults.push((
         Time::ZERO,
-        Fault { id: None, start, spread: Duration::ZERO, end: End::Never, action: forge },
+        Fault { id: None, start, spread: Duration::ZERO, end: End::Never, action: forge, refused: false },
     ));
     faults.sort_by_key(|(at, _)| *at);
     plan.faults = faults.into_iter().map(|(_, fault)| fault).collect();

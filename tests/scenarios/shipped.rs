@@ -118,6 +118,7 @@ fn blackout(plan: &mut Plan, at: Time) {
         spread: Duration::ZERO,
         end: End::Never,
         action: Action::Crash(Target::All),
+        refused: false,
     });
 }
 
@@ -137,6 +138,7 @@ fn hunted(plan: &mut Plan) {
             spread: Duration::ZERO,
             end: End::For(Duration::from_millis(350)),
             action: Action::Partition(Shape::Isolate(Target::Leader)),
+            refused: false,
         });
     }
 }

@@ -29,6 +29,7 @@ fn records(kind: Corruption, seed: u64) -> Vec<Record> {
             kind,
             clients: false,
         },
+        refused: false,
     };
     let plan = Plan { duration: Duration::from_secs(9), clients, faults: vec![corruption], ..plan };
     let mut records = Vec::new();

@@ -82,6 +82,7 @@ fn much_expected() -> Report {
         spread: Duration::ZERO,
         end: End::Until(at(1500)),
         action: Action::Partition(Shape::Isolate(Target::Leader)),
+        refused: false,
     };
     let plan = Plan {
         faults: vec![fault.clone(), Fault { id: Some("flood".into()), ..fault }],
@@ -156,6 +157,7 @@ fn the_table_of_faults_fits_a_narrow_terminal() {
         spread: Duration::ZERO,
         end: End::Never,
         action,
+        refused: false,
     };
     let rate = Rate::new(0.125).expect("a rate");
     let links = Shape::Isolate(Target::Leader);

@@ -15,6 +15,7 @@ fn doing(actions: impl IntoIterator<Item = Action>) -> Plan {
         spread: Duration::ZERO,
         end: End::Until(at(900)),
         action,
+        refused: false,
     };
     plan.faults = actions.into_iter().map(fault).collect();
     plan

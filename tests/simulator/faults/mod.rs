@@ -74,7 +74,14 @@ fn idle(voters: u32, millis: u64) -> Plan {
 fn cut(voters: u32, shape: Shape) -> BTreeSet<Link> {
     let mut plan = idle(voters, 2_000);
     let (start, spread) = (Start::At(at(500)), Duration::ZERO);
-    plan.faults = vec![Fault { id: None, start, spread, end: End::Never, action: Action::Partition(shape) }];
+    plan.faults = vec![Fault {
+        id: None,
+        start,
+        spread,
+        end: End::Never,
+        action: Action::Partition(shape),
+        refused: false,
+    }];
     let all = happened(&records(&plan, 3));
     assert_eq!(all.len(), 1);
     all[0].links.clone()
@@ -131,7 +138,14 @@ fn hit(voters: u32, target: Target, names: &[Name]) -> Vec<NodeSet> {
     let mut plan = idle(voters, 1_200);
     plan.names = names.to_vec();
     let (start, spread) = (Start::At(at(1_000)), Duration::ZERO);
-    plan.faults = vec![Fault { id: None, start, spread, end: End::Never, action: Action::Pause(target) }];
+    plan.faults = vec![Fault {
+        id: None,
+        start,
+        spread,
+        end: End::Never,
+        action: Action::Pause(target),
+        refused: false,
+    }];
     (0..200).map(|seed| happened(&records(&plan, seed))[0].nodes).collect()
 }
 
@@ -172,6 +186,7 @@ fn a_name_is_bound_once() {
         spread: Duration::ZERO,
         end: End::For(ms(700)),
         action: Action::Crash(Target::Named(0)),
+        refused: false,
     };
     plan.faults = vec![crash(800), crash(2_000)];
     for seed in 0..20 {
@@ -201,7 +216,14 @@ fn a_milestone_starts_its_fault_a_nanosecond_later() {
         plan.cluster.first_leader = Some(NodeId(1));
         let start = Start::When { milestone, after: ms(30) };
         let action = Action::Pause(n(2));
-        plan.faults = vec![Fault { id: None, start, spread: Duration::ZERO, end: End::For(ms(100)), action }];
+        plan.faults = vec![Fault {
+            id: None,
+            start,
+            spread: Duration::ZERO,
+            end: End::For(ms(100)),
+            action,
+            refused: false,
+        }];
         let records = records(&plan, 5);
         let came = records.iter().find(|record| what(record)).expect("it comes").time;
         let [fault] = &happened(&records)[..] else { panic!("one fault") };
@@ -219,6 +241,7 @@ fn a_milestone_that_never_comes_skips_its_fault_and_those_that_wait_for_it() {
         spread: Duration::ZERO,
         end: End::For(ms(100)),
         action: Action::Crash(n(1)),
+        refused: false,
     };
     let calm = run(&plan, 1, &mut ()).digest;
     let never = Milestone::Committed(Index(1_000_000));
@@ -238,8 +261,14 @@ fn a_milestone_that_never_comes_skips_its_fault_and_those_that_wait_for_it() {
 #[test]
 fn faults_follow_one_another_by_milestones() {
     let mut plan = loaded("", "");
-    let fault =
-        |start, action| Fault { id: None, start, spread: Duration::ZERO, end: End::For(ms(200)), action };
+    let fault = |start, action| Fault {
+        id: None,
+        start,
+        spread: Duration::ZERO,
+        end: End::For(ms(200)),
+        action,
+        refused: false,
+    };
     let after = |milestone| Start::When { milestone, after: ms(50) };
     plan.faults = vec![
         fault(Start::At(at(700)), Action::Crash(n(1))),
@@ -276,7 +305,7 @@ fn a_spread_fault_begins_somewhere_within_its_spread() {
     let mut plan = Plan { clients: None, ..loaded("", "") };
     let action = Action::Pause(n(1));
     let (start, spread, end) = (Start::At(at(1_000)), ms(800), End::Until(at(2_000)));
-    plan.faults = vec![Fault { id: None, start, spread, end, action }];
+    plan.faults = vec![Fault { id: None, start, spread, end, action, refused: false }];
     let begins: Vec<u64> =
         (0..100).map(|seed| happened(&records(&plan, seed))[0].from.nanos() / 1_000_000).collect();
     assert!(begins.iter().all(|begin| (1_000..=1_800).contains(begin)), "{begins:?}");
@@ -327,6 +356,7 @@ fn a_fault_draws_the_same_whatever_else_is_in_the_plan() {
         spread: ms(400),
         end: End::For(ms(50)),
         action,
+        refused: false,
     };
     plan.storms = vec![
         storm(Action::Pause(Target::Minority)),
@@ -353,7 +383,7 @@ fn flapping_links_are_cut_and_healed_in_turn() {
     let (down, up) = (Distribution::Constant(ms(100)), Distribution::Uniform(ms(50), ms(60)));
     let action = Action::Flap { shape: Shape::Isolate(n(2)), down, up };
     let (start, spread) = (Start::At(at(1_000)), Duration::ZERO);
-    plan.faults = vec![Fault { id: None, start, spread, end: End::Until(at(1_690)), action }];
+    plan.faults = vec![Fault { id: None, start, spread, end: End::Until(at(1_690)), action, refused: false }];
     let records = records(&plan, 1);
     let all = happened(&records);
     assert_eq!(all.len(), 5);

@@ -112,7 +112,7 @@ impl Draw {
         };
         let spread = if self.below(3) == 0 { self.duration(90) } else { Duration::ZERO };
         let id = (self.below(2) == 0).then(|| format!("fault-{place}"));
-        Fault { id, start, spread, end, action: self.action(voters) }
+        Fault { id, start, spread, end, action: self.action(voters), refused: false }
     }
 
     fn storm(&mut self, voters: u32) -> Storm {

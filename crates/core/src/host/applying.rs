@@ -9,7 +9,7 @@ use crate::net::{Payload, Wire};
 use crate::replica::{Base, Entries, EntryKind, Refusal, Role};
 use crate::rpc::frame::{CLIENT_REPLY, Header};
 use crate::rpc::store::{Reply, encode_reply};
-use crate::trace::{Act, Body, FORWARDED_REPLY, Observer};
+use crate::trace::{Act, Body, FORWARDED_REPLY, Observer, Stimulus};
 
 impl Process {
     /// The replica has appended an entry for a request. The client waits until it is applied.
@@ -51,6 +51,8 @@ impl Process {
             if self.state.machine.drops_writes && entry.kind == EntryKind::Command {
                 wire.trace.act(Act::Diverged, self.id);
             }
+            let write = applied.write().filter(|_| !self.state.machine.drops_writes);
+            wire.stimulus(self.id, Stimulus::Applied { index, data: entry.data, write });
             if setup.clients_repeat {
                 applied.record(index, self.id, wire);
             }

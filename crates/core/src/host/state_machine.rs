@@ -151,6 +151,15 @@ impl Applied {
         }
     }
 
+    /// The operation, if its outcome says that it wrote.
+    #[inline(always)]
+    pub(super) fn write(&self) -> Option<Operation> {
+        match *self {
+            Self::Executed { operation, outcome: Outcome::Done { written: true, .. }, .. } => Some(operation),
+            _ => None,
+        }
+    }
+
     /// Whether the client gets the outcome of its command.
     pub(super) fn is_done(&self) -> bool {
         !matches!(self, Self::Disowned { .. })

@@ -1,6 +1,6 @@
 //! Settings that most scenarios leave out, and the settings of each single node.
 
-use super::{Cpu, Mix, NodeState, Plan, StormTrigger, Transport};
+use super::{Action, Cpu, Integrity, Mix, NodeState, Plan, StormTrigger, Transport};
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
 use crate::replica::{Members, Options, Quirks, System};
 use crate::rng::{Distribution, Histogram, Rate};
@@ -69,6 +69,11 @@ pub struct Extras {
     pub premises: Vec<Premise>,
     /// What the expectations demand, in words such as "a leader has to be elected". It does not affect a run.
     pub demand: Option<String>,
+    /// Whether a run passes although faults that break Raft's assumptions lose acknowledged writes, or make
+    /// replicas apply different commands. It does not affect a run.
+    pub allows_data_loss: bool,
+    /// Whether it is a resolved run whose file states a verdict from before runs had to test something.
+    pub passes_untested: bool,
 }
 
 /// The assumption that some nodes are in a state throughout a period.
@@ -319,6 +324,21 @@ impl Plan {
     #[doc(hidden)]
     pub const fn breaks_raft(&self) -> bool {
         self.cluster.raft.bug.is_some() || self.extras.raft.vote_ignores_logs
+    }
+
+    /// Whether its faults or settings can make even a correct Raft lose acknowledged writes, or apply
+    /// different commands on two replicas.
+    pub fn can_lose_data(&self) -> bool {
+        let integrity = &self.cluster.integrity;
+        let destroys_data = |action: &Action| match action {
+            Action::Corrupt { .. } => *integrity == Integrity::Unchecked,
+            Action::Forge { .. } => !matches!(integrity, Integrity::Keyed { .. }),
+            Action::ForceVoters(_) => true,
+            // The node stops, so nobody acts on what its disk has lost.
+            Action::Rot(_) | Action::RotIn { .. } => false,
+            _ => action.kind().leaves_damage(),
+        };
+        self.initial_members_differ() || self.actions().any(destroys_data)
     }
 
     /// Undoes whatever [breaks a rule of Raft](Self::breaks_raft) on purpose.

@@ -20,6 +20,8 @@ pub struct Fault {
     pub end: End,
     /// What it does.
     pub action: Action,
+    /// Whether this membership change or transfer is expected to be refused. A run does not depend on it.
+    pub refused: bool,
 }
 
 impl Fault {

@@ -1,10 +1,12 @@
-//! The inputs of the defences. Records show what a defence does, but not all that it reacts to.
+//! The inputs of the defences and of state machines. Records show what these do, but not all that they react
+//! to.
 
-use crate::ids::{Address, CallId, NodeId, NodeSet, OperationId, RecordId};
+use super::Operation;
+use crate::ids::{Address, CallId, Index, NodeId, NodeSet, OperationId, RecordId};
 use crate::replica::{Class, Software, Status};
 use crate::time::Time;
 
-/// Something that a defence has to react to. It is no part of the digest.
+/// Something that a defence or a state machine has to react to. It is no part of the digest.
 ///
 /// The caller of a defence reports it, so a defence that does nothing can't hide that it was asked.
 #[doc(hidden)]
@@ -44,6 +46,9 @@ pub enum Stimulus<'a> {
     Message(Class),
     /// The message that was just delivered to a node is a valid request of a client.
     Request { is_read: bool },
+
+    /// A state machine has applied the entry with this `data`. `write` is what it stored, if anything.
+    Applied { index: Index, data: &'a [u8], write: Option<Operation> },
 }
 
 /// What a client sends a request for.

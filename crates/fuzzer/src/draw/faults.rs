@@ -110,7 +110,7 @@ fn draw_storm(stream: &mut Stream, ranges: &StormRanges, voters: u32, settles: T
 
 /// A fault without a name that lasts for the time `length`.
 pub(crate) const fn fault(start: Start, length: Duration, action: Action) -> Fault {
-    Fault { id: None, start, spread: Duration::ZERO, end: End::For(length), action }
+    Fault { id: None, start, spread: Duration::ZERO, end: End::For(length), action, refused: false }
 }
 
 /// The trigger of a storm that strikes some time after this event at any node.

@@ -169,7 +169,7 @@ impl<'a> Script<'a> {
         let numbered = (2..).map(|number| format!("{name}-{number}"));
         let id = [name.to_owned()].into_iter().chain(numbered).find(|id| !is_taken(id));
 
-        self.plan.faults.push(Fault { id, start, spread: Duration::ZERO, end, action });
+        self.plan.faults.push(Fault { id, start, spread: Duration::ZERO, end, action, refused: false });
         Span::Fault(self.plan.faults.len() as u32 - 1)
     }
 
@@ -265,7 +265,14 @@ impl<'a> Script<'a> {
     /// Whether the software does not say that it lacks this request.
     pub(super) fn is_supported(&self, action: &Action) -> bool {
         let (start, end) = (Start::At(self.now), End::Never);
-        let faults = vec![Fault { id: None, start, spread: Duration::ZERO, end, action: action.clone() }];
+        let faults = vec![Fault {
+            id: None,
+            start,
+            spread: Duration::ZERO,
+            end,
+            action: action.clone(),
+            refused: false,
+        }];
         adapters::lacked(&Plan { faults, ..self.plan.clone() }, self.conditions.software).is_empty()
     }
 

@@ -165,6 +165,7 @@ fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<P
         spread: Duration::ZERO,
         end: End::Never,
         action: Action::Crash(target_for(others)),
+        refused: false,
     });
 
     let probe = Plan {

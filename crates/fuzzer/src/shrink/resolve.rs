@@ -135,7 +135,7 @@ impl Resolver {
             _ => End::Never,
         };
 
-        Fault { id, start: Start::At(observed.from), spread: Duration::ZERO, end, action }
+        Fault { id, start: Start::At(observed.from), spread: Duration::ZERO, end, action, refused: false }
     }
 
     /// The observed faults from one place of the plan.

@@ -29,6 +29,7 @@ pub(super) fn add_fault(plan: &mut Plan, span: Range<Time>, action: Action) {
         spread: Duration::ZERO,
         end: End::Until(span.end),
         action,
+        refused: false,
     });
 }
 

@@ -87,6 +87,7 @@ impl Contracts {
             Stimulus::Request { is_read } => {
                 return self.rights.request(view, at, is_read, &mut self.reactions);
             }
+            Stimulus::Applied { .. } => false,
             Stimulus::CallEnded { .. } => self.breakers.exist(),
             Stimulus::Attempt { .. } => self.breakers.exist() || self.has_retries_to_follow(),
             _ => true,

@@ -218,7 +218,7 @@ fn fault(at: Time, action: Action) -> Fault {
         }
         _ => (at, End::Never),
     };
-    Fault { id: None, start: Start::At(start), spread: Duration::ZERO, end, action }
+    Fault { id: None, start: Start::At(start), spread: Duration::ZERO, end, action, refused: false }
 }
 
 /// Adds a flood that outlasts any election timer. It ends by itself, since it makes many records.

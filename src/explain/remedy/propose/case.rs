@@ -190,7 +190,7 @@ pub(super) fn is_over(fault: &FaultSpan, at: Time) -> bool {
 
 /// An action of the operator at exactly this time, as an entry for a plan's faults. It is never undone.
 pub(super) const fn action_at(at: Time, action: Action) -> Fault {
-    Fault { id: None, start: Start::At(at), spread: Duration::ZERO, end: End::Never, action }
+    Fault { id: None, start: Start::At(at), spread: Duration::ZERO, end: End::Never, action, refused: false }
 }
 
 /// A time rounded up to a whole tenth of a second: nobody acts to the nanosecond.

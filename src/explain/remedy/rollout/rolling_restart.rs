@@ -309,7 +309,14 @@ fn scripts(voters: u32, upset: Option<Upset>) -> Vec<Script> {
 
 /// A fault that begins exactly this long after the start of the run.
 fn fault_at(time: Duration, end: End, action: Action) -> Fault {
-    Fault { id: None, start: Start::At(Time::ZERO + time), spread: Duration::ZERO, end, action }
+    Fault {
+        id: None,
+        start: Start::At(Time::ZERO + time),
+        spread: Duration::ZERO,
+        end,
+        action,
+        refused: false,
+    }
 }
 
 /// The change that gives a member those settings of a plan that advice may change.

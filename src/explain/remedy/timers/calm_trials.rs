@@ -73,6 +73,7 @@ pub fn crash(plan: &Plan, setting: Setting, horizon: Duration) -> Cell {
         spread: setting.heartbeat,
         end: End::Never,
         action: Action::Crash(Target::Leader),
+        refused: false,
     }];
     plan.duration = settled.saturating_add(horizon);
 

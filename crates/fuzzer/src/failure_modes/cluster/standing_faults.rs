@@ -33,6 +33,7 @@ pub(crate) fn standing_faults(plan: &Plan) -> Vec<Fault> {
         spread: Duration::ZERO,
         end: End::Never,
         action: fault.action.clone(),
+        refused: false,
     };
     plan.faults.iter().filter(|fault| is_standing(fault, plan)).map(throughout).collect()
 }

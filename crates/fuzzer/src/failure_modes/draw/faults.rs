@@ -19,7 +19,14 @@ const HEAD_START_OF_READER: Duration = Duration::from_millis(200);
 impl Mode {
     fn fault(&self, aim: &Aim<'_>, Range { start, end }: Range<Time>) -> Fault {
         let (id, action) = (Some(self.name.into()), (self.action)(aim));
-        Fault { id, start: Start::At(start), spread: Duration::ZERO, end: End::Until(end), action }
+        Fault {
+            id,
+            start: Start::At(start),
+            spread: Duration::ZERO,
+            end: End::Until(end),
+            action,
+            refused: false,
+        }
     }
 }
 

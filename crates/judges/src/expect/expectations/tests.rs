@@ -32,6 +32,7 @@ fn expecting(expectations: &[Expectation]) -> Plan {
         spread: Duration::ZERO,
         end: End::Never,
         action: Action::Partition(Shape::Isolate(Target::Leader)),
+        refused: false,
     };
     Plan {
         faults: vec![fault(Some("split")), fault(None)],

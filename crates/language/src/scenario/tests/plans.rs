@@ -259,6 +259,7 @@ fn faults(voters: u32, stop: Duration) -> impl Strategy<Value = Vec<Fault>> {
                 spread,
                 end,
                 action,
+                refused: false,
             }
         };
         let mut faults: Vec<Fault> = faults.into_iter().enumerate().map(fault).collect();

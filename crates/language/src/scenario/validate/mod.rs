@@ -144,7 +144,7 @@ fn warn_about_valid(plan: &Plan, refused: &[bool], notes: &mut Notes<'_>) {
 }
 
 fn fault(it: super::schema::Fault) -> Fault {
-    Fault { id: it.id, start: it.start.0, spread: it.spread, end: it.end.0, action: it.r#do }
+    Fault { id: it.id, start: it.start.0, spread: it.spread, end: it.end.0, action: it.r#do, refused: false }
 }
 
 /// Notes a text about a file that is too long or can't be shown.

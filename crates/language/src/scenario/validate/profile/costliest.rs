@@ -100,6 +100,7 @@ fn plan(profile: &Profile, voters: u32, clients: Option<Clients>) -> Plan {
         spread: Duration::ZERO,
         end: End::For(fault.length.most),
         action: fault.action.clone(),
+        refused: false,
     };
     Plan {
         name: String::new(),
