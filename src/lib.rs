@@ -206,8 +206,7 @@ pub mod runner {
     #[cfg(feature = "program")]
     pub use crate::system::files::{
         LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,
-        remove_unfinished_when_interrupted, report_when_interrupted, together::write_together,
-        was_interrupted, writable_folder,
+        report_when_interrupted, together::write_together, was_interrupted, writable_folder,
     };
     pub use squall_fuzzer::runner::{
         ADVICE, BrokenRule, BrokenRules, Checkpoints, Decisive, Difference, FileError, Finding, Harm, Hunt,

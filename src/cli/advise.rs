@@ -108,6 +108,8 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     if let Some(out) = &arguments.out {
         output.files.writes_forms("--out", &out.join(FILE_STEM), Form::FILES.map(|(form, _)| form))?;
         refuse_unwritable("--out", out)?;
+        create_folder(out)?;
+        output.files.begin()?;
     }
 
     match scenario.plan.extras.system {
@@ -219,7 +221,6 @@ fn print_and_write(
     let form = arguments.printed.form;
     output.print_as(form, render(form, &output.form()))?;
     if let Some(out) = &arguments.out {
-        create_folder(out)?;
         Form::write_all(out, FILE_STEM, render)?;
     }
     Ok(())

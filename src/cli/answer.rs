@@ -62,6 +62,11 @@ pub(super) fn note_error(text: &str) {
     answer().errors.push(anstream::adapter::strip_str(text.trim_end()).to_string());
 }
 
+/// The errors that were printed.
+pub(super) fn errors() -> Vec<String> {
+    answer().errors.clone()
+}
+
 /// Prints the document of a command that ends with this status, if JSON is wanted.
 pub(super) fn conclude(status: Status) -> anyhow::Result<()> {
     let mut answer = answer();
@@ -93,7 +98,7 @@ fn verdict(status: Status, own: Option<&str>) -> Option<&'static str> {
     match (status, own) {
         (Status::BadInput, Some(NO_HISTORY)) => None,
         (Status::BadInput, _) => Some("invalid"),
-        (Status::Failed, _) => Some("incomplete"),
+        (Status::Failed, _) => Some(json::INCOMPLETE),
         (Status::Nondeterministic, _) => Some("nondeterminism"),
         (_, Some(_)) => None,
         // A report on a broken cluster must not read as a pass.

@@ -68,6 +68,7 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     }
     files::report_when_interrupted();
     arguments.out.as_deref().map_or(Ok(()), create_folder)?;
+    output.files.begin()?;
 
     let scenarios: Vec<_> = scenarios
         .iter()

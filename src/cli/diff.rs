@@ -50,8 +50,8 @@ Examples:
 Runs are compared seed by seed, so that chance affects both sides alike. The exit code is 3 on a \
 regression: more runs fail, or, with at least 10 seeds, the downtime, the mean wait, the longest outage, the throughput, an availability or the time \
 without a leader got significantly worse, beyond what is tolerated. In at most one comparison of 20 these figures regress by \
-chance. A few newly failing seeds are a regression too, which may be chance if an expectation fails rarely. The exit code is 4 if part of the old report is missing from the new one, and 2 if \
-nothing can be compared.
+chance. A few newly failing seeds are a regression too, which may be chance if an expectation fails rarely. The exit code is 4 if runs differ but are too few to judge, if a report is incomplete, \
+or if part of the old one is missing from the new one. It is 2 if nothing can be compared.
 
 Two reports of a study (`squall study FILE --out DIR` writes DIR/results.json) are compared cell by \
 cell: those metrics, the total time, and the number of unfinished runs. The more cells there are, the clearer a change has to be.";
@@ -70,7 +70,7 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         Difference::with_metrics(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let names = names.each_ref().map(String::as_str);
-    let status = status(difference.regressed(), difference.lacks);
+    let status = status(difference.regressed(), !difference.outcome().passes());
 
     let (title, blocks) = difference.blocks(&metrics, names);
     match arguments.printed.form {
@@ -104,9 +104,10 @@ fn diff_tables(
     }
 
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
-    let difference =
+    let mut difference =
         Gate { tolerated: arguments.tolerate, accepted: &[], runner: &runner }.compare_saved(old, new);
-    let status = status(difference.regressed, !difference.missing.is_empty() || !difference.is_complete);
+    difference.is_complete &= old.incomplete.is_none() && new.incomplete.is_none();
+    let status = status(difference.regressed, !difference.has_verdict());
     let title = format!("Difference: {}", difference.headline());
     let blocks = blocks(NO_KINDS, |page| difference.fill(page, usize::MAX));
 
@@ -129,9 +130,9 @@ fn diff_tables(
     Ok(status)
 }
 
-/// `lacks` says that a part of the old report is missing from the new one.
-const fn status(regressed: bool, lacks: bool) -> Status {
-    match (regressed, lacks) {
+/// `is_undecided` says that the reports can't show whether there is a regression.
+const fn status(regressed: bool, is_undecided: bool) -> Status {
+    match (regressed, is_undecided) {
         (true, _) => Status::Liveness,
         (false, true) => Status::Vacuous,
         (false, false) => Status::Held,

@@ -74,7 +74,6 @@ fn continue_as(command: &mut Command) -> io::Error {
         Err(error) => return error,
     };
     // An interrupt reaches both processes, and the other one still has a report to print.
-    crate::system::files::remove_unfinished_when_interrupted();
     crate::system::files::report_when_interrupted();
     let code = child.wait().ok().and_then(|status| status.code());
     std::process::exit(code.unwrap_or(Status::Failed.code().into()))

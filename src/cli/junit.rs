@@ -1,10 +1,11 @@
 //! The option `--junit`.
 
-use super::{Failure, Output};
-use crate::render::ci::{Annotations, Cases};
+use super::{Failure, Output, Status};
+use crate::render::ci::{Annotations, Cases, shows_pass};
 use crate::system::files;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::Files;
+use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Fails if the JUnit file can't be written. To be called before the first run.
@@ -44,11 +45,52 @@ pub(super) fn refuse_input(
 /// Replaces the results of an earlier command by an error, which stays unless this one writes its own. So
 /// a command that is refused or killed leaves no file that says all has passed.
 pub(super) fn withdraw_older_results() {
+    if std::env::args_os().any(|word| word == "--help" || word == "-h") {
+        return;
+    }
+
     let has_content = |file: &PathBuf| file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
     if let Some(file) = named_file().filter(has_content) {
-        // The command itself reports a file that can't be written.
-        let _ = Cases::of_broken_off("the command has ended without results; see its output")
-            .write("squall", &file);
+        replace_by_error(&file, "the command has ended without results; see its output");
+    }
+}
+
+/// Keeps CI from showing a pass for a command that ends with another status. An error may have come after the
+/// test cases were written, or lie outside all of them.
+pub(super) fn conclude(status: Status, errors: &[String]) {
+    if status == Status::Held {
+        return;
+    }
+
+    let error = match errors {
+        [] => format!("the command has ended with exit code {}; see its output", status.code()),
+        errors => errors.join("\n\n"),
+    };
+    let has_passed = |file: &PathBuf| {
+        file.is_file()
+            && !files::is_stream(file)
+            && fs::read_to_string(file).is_ok_and(|text| shows_pass(&text))
+    };
+    if let Some(file) = named_file().filter(has_passed) {
+        replace_by_error(&file, &error);
+    }
+
+    // The job's summary has only the runs so far, which may all have passed.
+    if status == Status::Failed && !errors.is_empty() {
+        let _ = Cases::of_broken_off(&error).end(
+            "squall",
+            "the command is incomplete",
+            None,
+            &Annotations::new(),
+        );
+    }
+}
+
+/// On a full disk this leaves no file at all. The command itself reports a file that can't be written.
+fn replace_by_error(file: &Path, error: &str) {
+    if !files::is_stream(file) {
+        let _ = files::withdraw(file);
+        let _ = Cases::of_broken_off(error).write("squall", file);
     }
 }
 

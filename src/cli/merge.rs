@@ -2,7 +2,7 @@
 
 use super::fuzz::forecast::Pace;
 use super::fuzz::scenario::is_scenario;
-use super::fuzz::table::{Report, TableOptions};
+use super::fuzz::table::{Report, TableOptions, withdraw_outputs};
 use super::fuzz::{print_findings, regressions};
 use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
@@ -26,7 +26,7 @@ use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
 use std::io::Write;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Arguments of `squall merge`.
 #[derive(Debug, clap::Args)]
@@ -120,7 +120,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         campaign.add(sample);
         Ok(())
     };
-    let Some(missing) = merge_runs(&header, &mut readers, arguments, output, add)? else {
+    let Some(missing) = merge_runs(&header, &mut readers, None, arguments, output, add)? else {
         return Ok(Status::Nondeterministic);
     };
 
@@ -154,18 +154,11 @@ fn merge_table(
         ))
     })?;
     refuse_other_implementation(plan.cluster.implementation, header, arguments)?;
-    arguments.gate.register_outputs(arguments.out.as_deref(), output)?;
-
-    let mut table = Table::default();
-    let add = |sample: Sample, line: &str| {
-        Sample::outcome_in(line).map(|outcome| table.add_observed(sample.seed, sample.digest, outcome))
-    };
-    let Some(missing) = merge_runs(header, readers, arguments, output, add)? else {
-        return Ok(Status::Nondeterministic);
-    };
 
     // Another version may draw other runs for the same seeds, so these are not repeated.
     let can_repeat = header.other_version().is_none();
+    let folder = arguments.out.as_deref().filter(|_| can_repeat);
+    arguments.gate.register_outputs(folder, output)?;
     plan.events = header.events;
     let testbed = Testbed::new(&plan, &header.text, header.recover_within);
     let baseline = arguments.gate.baseline(&testbed, &header.named, output)?;
@@ -174,6 +167,14 @@ fn merge_table(
             "a baseline needs results of this version\nhelp: repeat the shards, or use `squall diff`",
         ));
     }
+
+    let mut table = Table::default();
+    let add = |sample: Sample, line: &str| {
+        Sample::outcome_in(line).map(|outcome| table.add_observed(sample.seed, sample.digest, outcome))
+    };
+    let Some(missing) = merge_runs(header, readers, folder, arguments, output, add)? else {
+        return Ok(Status::Nondeterministic);
+    };
 
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     if can_repeat {
@@ -189,34 +190,52 @@ fn merge_table(
     }
 
     let report = Report {
-        folder: arguments.out.as_deref().filter(|_| can_repeat),
+        folder,
         form: if arguments.printed.is_json() { Form::Json } else { Form::Text },
         detail: Detail::of_flags(arguments.quiet, arguments.full),
         trials: arguments.gate.trials,
         runner: can_repeat.then_some(&runner),
         pace: Pace::default(),
     };
-    let mut troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
+    let troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
     let status = answer.verdict.into();
-    troubles.extend(report.give(&mut answer, status, output));
+    let troubles = report.give(&mut answer, status, troubles, |_| Vec::new(), output);
     Ok(output.settle(status, &troubles))
 }
 
-/// Gives each run and its line to `add`, and writes the merged file. Returns the seeds that are missing; none
-/// if a seed has two digests.
+/// Takes over the outputs, gives each run and its line to `add`, and writes the merged file. Returns the seeds
+/// that are missing; none if a seed has two digests. `table_folder` is where a table goes.
 fn merge_runs(
+    header: &Header,
+    readers: &mut [ResultsReader],
+    table_folder: Option<&Path>,
+    arguments: &Arguments,
+    output: &Output,
+    add: impl FnMut(Sample, &str) -> Result<(), String>,
+) -> Result<Option<Vec<Range<u64>>>, Failure> {
+    if let Some(out) = &arguments.out {
+        files::writable_folder(out).map_err(Failure::bad_input)?;
+        create_folder(out)?;
+    }
+    output.files.lock()?;
+
+    // Only merging shows whether the input is valid, and invalid input must not cost the earlier reports.
+    let merged = write_merged(header, readers, arguments, output, add);
+    if !matches!(merged, Err(Failure::BadInput { .. })) {
+        withdraw_outputs(table_folder, &header.text, output)?;
+    }
+    merged
+}
+
+/// The part of [`merge_runs`] that reads the runs.
+fn write_merged(
     header: &Header,
     readers: &mut [ResultsReader],
     arguments: &Arguments,
     output: &Output,
     mut add: impl FnMut(Sample, &str) -> Result<(), String>,
 ) -> Result<Option<Vec<Range<u64>>>, Failure> {
-    let mut file = None;
-    if let Some(out) = &arguments.out {
-        files::writable_folder(out).map_err(Failure::bad_input)?;
-        create_folder(out)?;
-        file = Some(NewFile::create(&out.join(MERGED)).map_err(Failure::bad_input)?);
-    }
+    let mut file = arguments.out.as_ref().map(|out| NewFile::create(&out.join(MERGED))).transpose()?;
     write_line(&mut file, &header.line())?;
 
     let mut missing = Missing::of(header.ranges());

@@ -18,6 +18,7 @@ mod compare;
 mod diagnose;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diff;
+mod ending;
 mod explain;
 mod from;
 mod fuzz;
@@ -308,6 +309,10 @@ impl Guests for OneGuest {
 pub fn main() -> ExitCode {
     keep_freed_memory();
     hand_over::prepare();
+
+    // Parsing an implementation may start a program or compile a module, which takes time.
+    crate::system::files::when_interrupted(ending::interrupted);
+    junit::withdraw_older_results();
     squall_fuzzer::runner::on_impossible_effect(process::refuse_adapter);
     let matches = overview::grouped(Arguments::command()).try_get_matches().inspect(invocation::install);
     let read = |matches| Ok((Arguments::from_arg_matches(&matches)?, what_if::Set::of(&matches)));
@@ -315,8 +320,6 @@ pub fn main() -> ExitCode {
         Ok(read) => read,
         Err(error) => return explain(error),
     };
-    crate::system::files::remove_unfinished_when_interrupted();
-    junit::withdraw_older_results();
 
     // Other commands repeat a run to see whether it is the same.
     #[cfg(unix)]
@@ -355,8 +358,7 @@ pub fn main() -> ExitCode {
         output.error(&failure);
         failure.status()
     });
-    let status = output.settle(status, answer::conclude(status).err().as_slice());
-    ExitCode::from(status.code())
+    ExitCode::from(ending::conclude(status, &output).code())
 }
 
 /// Prints what is wrong with the arguments, or the help that was asked for.
@@ -386,7 +388,6 @@ fn explain(mut error: clap::Error) -> ExitCode {
         harmless => std::io::stderr().write_all(harmless.as_bytes()),
     };
     if error.use_stderr() {
-        junit::withdraw_older_results();
         answer::note_error(&text);
         let _ = answer::conclude(Status::BadInput);
     }

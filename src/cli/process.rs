@@ -1,10 +1,8 @@
 //! Starts the program of `--implementation exec:COMMAND`, and ends a command whose adapter has failed.
 
-use super::{Status, answer, junit};
-use crate::render::ci::as_text;
-use squall_judges::report::format::wrap;
+use super::Status;
+use super::ending::end;
 use squall_language::adapters::SharedSoftware;
-use std::io::Write;
 
 /// Starts a command of the shell as software. Only an argument of the command line may get here.
 #[cfg(unix)]
@@ -45,19 +43,4 @@ pub(super) fn refuse_adapter(message: &str) -> ! {
     let help = "help: this is no verdict on the library. Check that the adapter reports each\n      \
                 write and each applied entry once and in order, with indexes from 1";
     end(&format!("{message}\n{help}"), Status::BadInput)
-}
-
-/// Prints an error and exits, from any thread.
-fn end(message: &str, status: Status) -> ! {
-    // The lock is never released, so of several threads that fail only the first one reports.
-    let mut errors = std::io::stderr().lock();
-    let (headline, rest) = message.split_once('\n').unwrap_or((message, ""));
-    let text = format!("error: {}\n{rest}", wrap(headline, 73).replace('\n', "\n       "));
-    let _ = writeln!(errors, "{}", as_text(text.trim_end()));
-    junit::report_broken_off(message);
-    answer::note_error(&text);
-    let _ = answer::conclude(status);
-
-    crate::system::files::remove_unfinished();
-    std::process::exit(status.code().into())
 }

@@ -94,6 +94,8 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     output.files.writes_forms("--out", &out.join("results"), FORMS.into_iter().chain(["csv"]))?;
     output.files.writes("--out", &out.join(folder::FILE), Kind::StudyLabel)?;
     refuse_unwritable("--out", &out.join("cells"))?;
+    files::create_folder(&out)?;
+    output.files.lock()?;
 
     let watch = Stopwatch::start();
     let mut work = Work::new(&study, out.join("cells"), arguments.jobs.threads());
@@ -110,6 +112,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
             NotTaken::Unwritable(error) => error.into(),
         },
     )?;
+    output.files.withdraw_reports()?;
     if let Some(kept) = work.kept().filter(|_| !arguments.quiet) {
         output.diagnose(&kept);
     }

@@ -27,6 +27,9 @@ use std::collections::BTreeMap;
 const FORMAT: u32 = 1;
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
+/// The `verdict` of a document whose command has not done all that was asked for.
+pub(crate) const INCOMPLETE: &str = "incomplete";
+
 /// The document with these reports.
 pub fn document(reports: &[Report], host: &Host) -> String {
     let runs: Vec<String> = reports.iter().map(element).collect();

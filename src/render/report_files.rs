@@ -8,14 +8,16 @@ use super::{html, json, markdown, run_page, text};
 use crate::experiment::batch::Batch;
 use crate::system::files::kinds::Kind;
 use crate::system::files::together;
-use crate::system::files::uses::Files;
-use anyhow::Context;
+use crate::system::files::uses::{Files, Refusal};
 use squall_core::plan::Implementation;
 use squall_judges::report::{ExtendedReport, Host};
 use std::path::{Path, PathBuf};
 
 /// The forms of a report in a folder.
 pub(crate) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
+
+/// The name of a comparison's files.
+const COMPARISON: &str = "comparison";
 
 /// Writes the report of a run, and the page to move through it. They do not depend on the machine.
 pub(crate) fn write_run_report(
@@ -71,30 +73,42 @@ pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::
     Ok(together::write_together(folder, name, &together::marked(forms))?)
 }
 
-/// Writes a comparison. If a scenario or another file has its name, it gets a number.
+/// Registers the files of a comparison, and returns their name. If a scenario or another file has the usual
+/// name, it gets a number.
+pub(crate) fn register_comparison(folder: &Path, files: &Files) -> Result<PathBuf, Refusal> {
+    let forms = || FORMS.into_iter().chain([run_page::FORM]);
+    let is_free = |name: &String| {
+        forms().all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))
+    };
+    let numbered = (2..100).map(|number| format!("{COMPARISON}-{number}"));
+    let name = [COMPARISON.to_owned()].into_iter().chain(numbered).find(is_free);
+    let name = PathBuf::from(name.as_deref().unwrap_or(COMPARISON));
+    files.writes_forms("--out", &folder.join(&name), forms())?;
+    Ok(name)
+}
+
+/// Writes a comparison. It `is_complete` if it has all runs that were asked for.
 pub(crate) fn write_comparison(
     folder: &Path,
+    name: &Path,
     (title, blocks): &(String, Vec<Block>),
     sides: &SideBySide,
-    files: &Files,
+    is_complete: bool,
 ) -> anyhow::Result<()> {
+    let document = |document: String| {
+        let document =
+            if is_complete { document } else { json::with_key(&document, "verdict", json::INCOMPLETE) };
+        ("json", document + "\n")
+    };
     let mut forms = vec![("md", markdown::page_of(title, blocks)), ("html", html::page_of(title, blocks))];
     if let Some(pairwise) = sides.pairwise_report() {
-        forms.push(("json", json::versioned(&pairwise) + "\n"));
+        forms.push(document(json::versioned(&pairwise)));
         forms.extend(pairwise.picture().map(|picture| ("svg", picture)));
     } else if let Some(sweep) = &sides.sweep {
-        forms.push(("json", json::versioned(sweep) + "\n"));
+        forms.push(document(json::versioned(sweep)));
         forms.extend(sweep.picture().map(|picture| ("svg", picture)));
     }
-
-    let is_free = |name: &String| {
-        let mut forms = FORMS.into_iter().chain([run_page::FORM]);
-        forms.all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))
-    };
-    let numbered = (2..100).map(|number| format!("comparison-{number}"));
-    let name = ["comparison".to_owned()].into_iter().chain(numbered).find(is_free);
-    let name = name.with_context(|| format!("the comparison can't be written to {}", folder.display()))?;
-    Ok(together::write_together(folder, Path::new(&name), &together::marked(forms))?)
+    Ok(together::write_together(folder, name, &together::marked(forms))?)
 }
 
 /// The name of the report on a scenario that was not run.

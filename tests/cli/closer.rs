@@ -204,7 +204,7 @@ fn an_interrupted_trace_leaves_nothing_behind() {
     }
     let kill = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("sent");
     assert!(kill.success());
-    assert_eq!(child.wait().expect("it ends").code(), Some(130));
+    assert_eq!(child.wait().expect("it ends").code(), Some(6));
     assert_eq!(entries(), 0);
 }
 

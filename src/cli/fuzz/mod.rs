@@ -13,7 +13,7 @@ use super::options::{Chosen, Form, Jobs, OptionGroups, Printed, bound, noting};
 use super::output::AN_ERROR;
 use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
-use crate::fuzz::campaign::results_file::ResultsFile;
+use crate::fuzz::campaign::results_file::{NotOpened, ResultsFile};
 use crate::fuzz::campaign::scheduler::{self, Share};
 use crate::fuzz::campaign::{
     Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
@@ -177,6 +177,9 @@ pub(super) const FINDINGS: &str = "target/squall/fuzz";
 /// Folder of regression scenarios, relative to the working directory.
 const REGRESSIONS: &str = "scenarios/regressions";
 
+/// Why a shard is incomplete.
+const SEEDS_LEFT: &str = "the shard has seeds left";
+
 /// Number of seeds of a hunt without an end.
 const ENDLESS: u64 = u32::MAX as u64;
 
@@ -212,6 +215,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
     let header = arguments.header(&profile, own, &text, &seeds);
     let (results, held) = arguments.results(&header, &seeds, output)?;
+    output.files.begin()?;
     files::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
     if seeds.count() == 0 {
@@ -325,7 +329,10 @@ impl Arguments {
         ResultsFile::refuse_strangers(&path, header).map_err(|error| {
             Failure::bad_input(format!("{error}\nhelp: name another folder for these with `--out DIR`"))
         })?;
-        let (file, held) = ResultsFile::open(&path, header, seeds).map_err(Failure::bad_input)?;
+        let (file, held) = ResultsFile::open(&path, header, seeds).map_err(|reason| match reason {
+            NotOpened::Foreign(error) => Failure::bad_input(error),
+            NotOpened::Unwritable(error) => error.into(),
+        })?;
         Ok((Some(file), held))
     }
 
@@ -451,6 +458,8 @@ fn tell_ci(
     invalid.iter().for_each(|input| cases.add_invalid(input));
     if let Some(interruption) = &campaign.interrupted {
         cases.add_seeds_not_run(&arguments.profile, interruption);
+    } else if searched.is_unfinished_shard {
+        cases.add_mode("more seeds", &arguments.profile, 0, Some((SEEDS_LEFT.into(), None)));
     }
 
     let title = format!("squall fuzz {}{}", campaign.profile, campaign.with());
@@ -511,7 +520,7 @@ fn note_on_early_end(searched: &Searched, planned: Option<u64>) -> Option<String
 /// What the hunt has left undone, if that decides its exit code.
 fn undone(searched: &Searched, invalid: &[Invalid], troubles: &[anyhow::Error]) -> Option<&'static str> {
     match status(searched, invalid) {
-        Status::Failed if searched.is_unfinished_shard => Some("the shard has seeds left"),
+        Status::Failed if searched.is_unfinished_shard => Some(SEEDS_LEFT),
         Status::Failed => Some("interrupted"),
         Status::BadInput => Some("some inputs are invalid"),
         Status::Held if !troubles.is_empty() => Some(AN_ERROR),

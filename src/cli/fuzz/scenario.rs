@@ -1,9 +1,9 @@
 //! `squall fuzz SCENARIO`: draws faults for the user's own cluster.
 
-use super::Arguments;
 use super::forecast::how_to_shorten;
-use super::table::Report;
+use super::table::{Report, withdraw_outputs};
 use super::table_runs::TableRuns;
+use super::{Arguments, SEEDS_LEFT};
 use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
@@ -15,6 +15,7 @@ use crate::system::files::uses::refuse_unwritable;
 use crate::system::files::{self};
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Testbed, not_tested, usual_runs};
+use squall_judges::report::RunVerdict;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory};
 use std::path::Path;
@@ -58,13 +59,17 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     header.version = scenario.plan.cluster.implementation.version();
     header.recover_within = arguments.recover_within;
     let (results, _) = arguments.results(&header, &seeds, output)?;
+    let written = written_text(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
+    folder.as_deref().map_or(Ok(()), files::create_folder)?;
+    output.files.lock()?;
+    withdraw_outputs(folder.as_deref(), &written, output)?;
 
     files::report_when_interrupted();
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet)
         .with_time_limit(arguments.time.map(Duration::nanos));
     let mut runs = TableRuns::new(&testbed, results, &runner, arguments, output);
     let (mut table, pace) = runs.run(&seeds)?;
-    let lacks_time = runs.lacks_time();
+    let (lacks_time, has_enough_failures) = (runs.lacks_time(), runs.has_enough_failures());
     follow_up(&mut table, &testbed, &runner);
     let has_seeds_left = arguments.is_shard() && (table.runs.len() as u64) < seeds.count();
 
@@ -74,19 +79,22 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     }
     let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
-    let written = written_text(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
     answer.text_without_set = (written != *text).then(|| written.to_string());
 
     let mut status = Status::Held;
     if has_seeds_left {
-        answer.incomplete = Some("the shard has seeds left");
+        answer.incomplete = Some(SEEDS_LEFT);
     } else if files::was_interrupted() {
         answer.stop_early("interrupted");
         status = Status::Failed;
     } else if lacks_time {
         answer.run_out_of_time();
+    } else if has_enough_failures && answer.verdict == RunVerdict::Pass {
+        // The failures that ended the runs are excused, so they say nothing about the runs that were not made.
+        answer.verdict = RunVerdict::Vacuous;
+        answer.incomplete = Some("stopped by --max-failures");
     }
-    let mut troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
+    let troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
     let status = if has_seeds_left { Status::Failed } else { Status::from(answer.verdict).worst(status) };
 
     let report = Report {
@@ -97,17 +105,20 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         runner: Some(&runner),
         pace,
     };
-    troubles.extend(report.give(&mut answer, status, output));
-    troubles.extend(output.annotations.page(&answer.blocks()).err());
-    let cases = answer.cases(file);
-    cases.annotate(&output.annotations);
-    troubles.extend(cases.end(
-        &format!("squall fuzz {file}"),
-        &answer.statement(),
-        junit,
-        &output.annotations,
-    ));
+    let troubles =
+        report.give(&mut answer, status, troubles, |answer| tell_ci(answer, arguments, output), output);
     Ok(output.settle(status, &troubles))
+}
+
+/// Reports the table to CI. Returns errors.
+fn tell_ci(answer: &TableReport<'_>, arguments: &Arguments, output: &Output) -> Vec<anyhow::Error> {
+    let (file, annotations) = (&arguments.profile, &output.annotations);
+    let mut troubles = Vec::from_iter(annotations.page(&answer.blocks()).err());
+    let cases = answer.cases(file);
+    cases.annotate(annotations);
+    let title = format!("squall fuzz {file}");
+    troubles.extend(cases.end(&title, &answer.statement(), arguments.junit.as_deref(), annotations));
+    troubles
 }
 
 pub(super) fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure> {

@@ -3,6 +3,7 @@
 use super::forecast::Pace;
 use crate::cli::numbers::between;
 use crate::cli::options::Form;
+use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
@@ -15,7 +16,7 @@ use crate::system::files::{self, write_file};
 use squall_fuzzer::failure_modes::{RowId, Testbed};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
-use squall_judges::report::{arguments_for, option_for, program_for, shell_word};
+use squall_judges::report::{RunVerdict, arguments_for, option_for, program_for, shell_word};
 use squall_language::scenario::nearest;
 use std::path::{Path, PathBuf};
 
@@ -178,24 +179,26 @@ pub(in crate::cli) struct Report<'a> {
 }
 
 impl Report<'_> {
-    /// Writes and prints the table, and only then searches for a plan and adds it. Returns errors.
+    /// Writes and prints the table, and only then searches for a plan and adds it. Takes the errors that came
+    /// before, and returns all. The verdict is printed last, since it says whether all files were written, also
+    /// those of `tell_ci`.
     pub(in crate::cli) fn give(
         &self,
         answer: &mut TableReport<'_>,
         status: Status,
+        mut troubles: Vec<anyhow::Error>,
+        tell_ci: impl FnOnce(&TableReport<'_>) -> Vec<anyhow::Error>,
         output: &Output,
     ) -> Vec<anyhow::Error> {
         let path = |extension| self.folder.map(|folder| folder.join(TABLE).with_extension(extension));
         let write = |extension, text: &str| path(extension).and_then(|path| write_file(&path, text).err());
-        let json = |answer: &TableReport<'_>| answer::with_verdict(versioned(answer), status) + "\n";
+        let json = |answer: &TableReport<'_>| {
+            let status = if answer.incomplete.is_some() { status.worst(Status::Failed) } else { status };
+            answer::with_verdict(versioned(answer), status) + "\n"
+        };
 
-        let mut troubles =
-            Vec::from_iter(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
-        match path("json").map_or(Ok(Vec::new()), |table| answer.remove_outdated_plans(&table, &output.files))
-        {
-            Ok(plans) => plans.iter().for_each(|plan| output.diagnose(&note_on_removed(plan))),
-            Err(trouble) => troubles.push(trouble),
-        }
+        troubles.extend(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
+        withhold_pass(answer, &troubles);
         troubles.extend(write("json", &json(answer)));
         if self.form == Form::Text {
             troubles.extend(output.print(answer.opening(&output.form(), self.detail)).err());
@@ -210,7 +213,7 @@ impl Report<'_> {
             troubles.extend(write("json", &json(answer)));
         }
 
-        let (title, blocks) = answer.blocks();
+        let (title, _) = answer.blocks();
         let content = answer.content(&title);
 
         // The few runs for the pictures may take the grace after the time limit.
@@ -229,16 +232,45 @@ impl Report<'_> {
             }
         }
 
+        withhold_pass(answer, &troubles);
+        troubles.extend(tell_ci(answer));
+        withhold_pass(answer, &troubles);
+
+        let (title, blocks) = answer.blocks();
         let text = match self.form {
             Form::Text => answer.closing(page.as_deref(), &output.form(), self.detail),
             Form::Markdown => markdown::page_of(&title, &blocks),
-            Form::Html => content.render(&runs, &RunLinks::default()),
+            Form::Html => answer.content(&title).render(&runs, &RunLinks::default()),
             Form::Json => json(answer),
         };
         troubles.extend(output.print_as(self.form, text).err());
         answer.saved.iter().for_each(|saved| output.diagnose(saved));
         troubles
     }
+}
+
+/// Makes a table that passes incomplete if the command has had an error.
+fn withhold_pass(answer: &mut TableReport<'_>, troubles: &[anyhow::Error]) {
+    if answer.verdict == RunVerdict::Pass && !troubles.is_empty() {
+        answer.incomplete.get_or_insert(AN_ERROR);
+    }
+}
+
+/// Removes the earlier reports. If the table of a file with this `text` goes to a `folder`, also removes the plans
+/// there that are for another text.
+pub(in crate::cli) fn withdraw_outputs(
+    folder: Option<&Path>,
+    text: &str,
+    output: &Output,
+) -> Result<(), Failure> {
+    let Some(folder) = folder else { return Ok(output.files.withdraw_reports()?) };
+
+    // Only the earlier table shows which file its plan is for.
+    let plans =
+        TableReport::remove_outdated_plans(text, &folder.join(TABLE).with_extension("json"), &output.files);
+    output.files.withdraw_reports()?;
+    plans?.iter().for_each(|plan| output.diagnose(&note_on_removed(plan)));
+    Ok(())
 }
 
 fn note_on_removed(plan: &Path) -> String {

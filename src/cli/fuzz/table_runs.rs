@@ -146,6 +146,11 @@ impl<'a> TableRuns<'a> {
         self.arguments.time.is_some() && (!self.has_run_each_test() || is_stuck)
     }
 
+    /// Whether `--max-failures` is reached.
+    pub(super) fn has_enough_failures(&self) -> bool {
+        self.arguments.max_failures.is_some_and(|most| self.failed >= most.get())
+    }
+
     const fn has_run_each_test(&self) -> bool {
         self.runs >= self.first_round
     }
@@ -190,7 +195,7 @@ impl<'a> TableRuns<'a> {
     }
 
     fn is_over(&self) -> bool {
-        let (arguments, failed) = (self.arguments, self.failed);
+        let arguments = self.arguments;
 
         // A baseline and a plan need time of their own, but an untested row needs it more.
         let wants_plan = self.needs_plan && arguments.gate.trials != Some(0) && !arguments.is_shard();
@@ -201,7 +206,7 @@ impl<'a> TableRuns<'a> {
         };
 
         arguments.time.is_some_and(|time| self.watch.nanos() >= time.nanos() - left(time))
-            || arguments.max_failures.is_some_and(|most| failed >= most.get())
+            || self.has_enough_failures()
             || files::was_interrupted()
     }
 }

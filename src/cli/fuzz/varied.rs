@@ -4,8 +4,10 @@ use super::Arguments;
 use super::scenario::{refuse_unfit_options, refuse_untestable};
 use super::table_runs::TableRuns;
 use crate::cli::options::Form;
+use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::Runner;
+use crate::fuzz::campaign::Seeds;
 use crate::fuzz::failure_modes::{TableReport, Variants, follow_up};
 use crate::render::json::versioned;
 use crate::render::page::Detail;
@@ -31,18 +33,24 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     refuse_unfit_options(arguments)?;
     let testbeds = testbeds(&scenarios, arguments)?;
 
+    let seeds = testbeds.iter().map(|testbed| arguments.chosen_seeds(testbed.seeds_for_all()));
+    let seeds: Vec<Seeds> = seeds.collect::<Result<_, _>>()?;
+
     let folder = arguments.out.join(scenarios[0].0.report_name());
     let page = folder.join("values.html");
     refuse_unwritable("--out", &arguments.out)?;
     output.files.writes("--out", &page, Kind::Page)?;
+    files::create_folder(&folder)?;
+    output.files.begin()?;
 
     files::report_when_interrupted();
     let (mut variants, mut troubles) = (Variants::default(), Vec::new());
-    for (number, ((scenario, _), testbed)) in (1..).zip(scenarios.iter().zip(&testbeds)) {
+    for (number, (((scenario, _), testbed), seeds)) in (1..).zip(scenarios.iter().zip(&testbeds).zip(&seeds))
+    {
         if !arguments.quiet {
             output.diagnose(&format!("table {number} of {}: {}", testbeds.len(), scenario.values()));
         }
-        let mut table = table(testbed, arguments, output)?;
+        let mut table = table(testbed, seeds, arguments, output)?;
         troubles.extend(table.write_rows(&folder.join(format!("value-{number}")), &output.files).err());
         variants.add(&scenario.varied, table);
         if files::was_interrupted() {
@@ -52,8 +60,10 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
     let of_work = if files::was_interrupted() { Status::Failed } else { Status::Held };
     let status = Status::from(variants.verdict()).worst(of_work);
+    variants.undone = (of_work == Status::Failed).then_some("interrupted");
     let (title, blocks) = variants.blocks();
     troubles.extend(files::write_file(&page, &html::page_of(&title, &blocks)).err());
+    variants.undone = variants.undone.or((!troubles.is_empty()).then_some(AN_ERROR));
 
     let text = match arguments.printed.form {
         Form::Text => variants.text(&page, &output.form(), Detail::of_flags(arguments.quiet, arguments.full)),
@@ -82,12 +92,13 @@ fn testbeds(scenarios: &[(Scenario, String)], arguments: &Arguments) -> Result<V
 
 fn table<'a>(
     testbed: &'a Testbed,
+    seeds: &Seeds,
     arguments: &Arguments,
     output: &Output,
 ) -> Result<TableReport<'a>, Failure> {
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     let mut runs = TableRuns::new(testbed, None, &runner, arguments, output);
-    let (mut table, _) = runs.run(&arguments.chosen_seeds(testbed.seeds_for_all())?)?;
+    let (mut table, _) = runs.run(seeds)?;
     follow_up(&mut table, testbed, &runner);
 
     let mut answer = TableReport::new(testbed, table, &arguments.gate.accept, None, &runner);

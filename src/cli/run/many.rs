@@ -8,19 +8,22 @@ use crate::experiment::batch::Batch;
 use crate::experiment::ranking::MOST_COMPARED;
 use crate::render::batch::ShortSummary;
 use crate::render::page::{Block, ODD, Page, kind_name};
-use crate::render::report_files::write_comparison;
+use crate::render::report_files::{register_comparison, write_comparison};
 use crate::render::{batch, html, json, markdown, text, verdict_words};
 use crate::run::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::system::files;
 use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Progress;
-use squall_judges::report::format::counted;
+use squall_judges::report::format::{count, counted};
 use squall_judges::report::{Host, arguments_for, option_for, program_for};
 use std::ops::ControlFlow;
+use std::path::PathBuf;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    begin_report(arguments.out.as_deref())?;
+    let folder = arguments.out.as_deref().filter(|_| work.is_comparison());
+    let comparison = folder.map(|folder| register_comparison(folder, &output.files)).transpose()?;
+    begin_report(arguments.out.as_deref(), output)?;
     files::report_when_interrupted();
     let jobs = arguments.jobs.threads();
     let wanted = Wanted {
@@ -37,6 +40,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
         work,
         arguments,
         output,
+        comparison,
         results: Results::new(work, wanted),
         progress: (!arguments.quiet).then(|| Progress::of_runs(work.count())),
         is_mute: false,
@@ -93,6 +97,8 @@ struct Printer<'a> {
     work: &'a Work,
     arguments: &'a Arguments,
     output: &'a Output,
+    /// The name of the comparison's files, if it has any.
+    comparison: Option<PathBuf>,
     results: Results<'a>,
     progress: Option<Progress>,
     /// Whether printing failed, so that nothing more is printed.
@@ -182,10 +188,18 @@ impl<'a> Printer<'a> {
 
     /// Writes the files of the comparison, if there is one.
     fn write_comparison(&mut self) {
+        let Some(mut page) = self.results.side_by_side.blocks() else { return };
+        let (made, asked) = (self.results.total.runs, self.work.asked());
+        let is_complete = made == asked;
+        if !is_complete {
+            let text = format!("Incomplete: only {} of {} were made.", count(made), counted(asked, "run"));
+            page.0 += " (incomplete)";
+            page.1.insert(0, Block::Paragraph(text, ODD));
+        }
+
         let Results { side_by_side, troubles, .. } = &mut self.results;
-        let Some(page) = side_by_side.blocks() else { return };
-        if let Some(folder) = &self.arguments.out {
-            troubles.extend(write_comparison(folder, &page, side_by_side, &self.output.files).err());
+        if let Some((folder, name)) = self.arguments.out.as_ref().zip(self.comparison.as_ref()) {
+            troubles.extend(write_comparison(folder, name, &page, side_by_side, is_complete).err());
         }
         if let Some(file) = &self.arguments.closer.page {
             troubles.extend(files::write_file(file, &html::page_of(&page.0, &page.1)).err());

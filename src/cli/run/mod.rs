@@ -136,7 +136,7 @@ Examples:
   squall run leader-crash --focus node=3 --focus kind=RequestVote
   squall run leader-crash --trace crash.json    (open it in ui.perfetto.dev)
 
-After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
+After an interrupt the report covers the finished runs, if any; the exit code is 6 unless one failed.";
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     if arguments.vary.is_given() {
@@ -325,9 +325,12 @@ impl Closer {
     }
 }
 
-/// Creates the folder for reports. Fails before the first run if nothing can be written there.
-fn begin_report(folder: Option<&Path>) -> Result<(), Failure> {
-    let Some(folder) = folder else { return Ok(()) };
-    refuse_unwritable("--out", folder)?;
-    Ok(create_folder(folder)?)
+/// Creates the folder for reports, and takes over the outputs. Fails before the first run if they can't be
+/// written.
+fn begin_report(folder: Option<&Path>, output: &Output) -> Result<(), Failure> {
+    if let Some(folder) = folder {
+        refuse_unwritable("--out", folder)?;
+        create_folder(folder)?;
+    }
+    Ok(output.files.begin()?)
 }

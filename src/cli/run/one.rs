@@ -40,7 +40,7 @@ pub(super) fn run(
     let mut history = closer.history.as_deref().map(TraceFile::history).transpose()?;
     let page = closer.page.as_deref().map(PageFile::begin).transpose()?;
     let mut recorder = (page.is_some() || arguments.out.is_some()).then(squall_page::Recorder::default);
-    begin_report(arguments.out.as_deref())?;
+    begin_report(arguments.out.as_deref(), output)?;
 
     let again = arguments.again(plan);
     let mut checked = CheckedRun::new(again, arguments.check_determinism);
@@ -69,6 +69,9 @@ pub(super) fn run(
     if arguments.check_determinism && trouble.is_none() && report.nondeterminism.is_none() {
         output.diagnose(&"determinism: the run was the same in a second process");
     }
+
+    // A run that could not be repeated has not passed the check, so it gets no files that say so.
+    let has_verdict = trouble.is_none() || report.failed();
     troubles.extend(trouble);
 
     // The files may take further runs, during which the report can be read.
@@ -82,7 +85,7 @@ pub(super) fn run(
         troubles.extend(trace.end().err());
     }
     troubles.extend(history.and_then(|history| history.end().err()));
-    if let Some(recorder) = recorder {
+    if let Some(recorder) = recorder.filter(|_| has_verdict) {
         let likelihood = likelihood::measured(plan, &report);
         if likelihood.is_none() && likelihood::is_measurable(&report) && !arguments.quiet {
             output.diagnose(&CURVE_LEFT_OUT);

@@ -4,7 +4,7 @@ use super::figure::Figure;
 use super::read::{BY_YARDSTICK, Document, IMPLEMENTATION, OF_ALL_OPERATIONS, OfRun, Runs};
 use super::study::OfStudy;
 use crate::experiment::metric::{LONGEST_OUTAGE, MEAN_WAIT, Unit, WHOLE};
-use crate::experiment::{self, Metric, Pairs, Ruling, Values, Wish, Yardstick};
+use crate::experiment::{self, FEWEST, Metric, Pairs, Ruling, Values, Wish, Yardstick};
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::statistics::{Interval, mean};
@@ -46,6 +46,27 @@ pub struct Difference {
     pub regressions: Vec<String>,
     /// Whether part of the old report is missing from the new one, so that regressions in it can't be seen.
     pub lacks: bool,
+    /// Whether a report lacks runs that its command was asked for.
+    pub incomplete: bool,
+    /// Whether runs differ, but too few seeds can't show whether that is a regression.
+    pub too_few_seeds: bool,
+}
+
+/// The ruling on two reports, from the gravest on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    Regression,
+    PartMissing,
+    Incomplete,
+    TooFewSeeds,
+    NoRegression,
+    NoChange,
+}
+
+impl Outcome {
+    pub(crate) const fn passes(self) -> bool {
+        matches!(self, Self::NoRegression | Self::NoChange)
+    }
 }
 
 /// The changes in a scenario.
@@ -126,7 +147,7 @@ pub struct Counted {
     pub new: u64,
     /// The mean of the paired differences.
     pub difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](super::FEWEST)
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`]
     /// pairs, or if all differ by the same.
     pub interval: Option<Interval>,
     /// The conclusion.
@@ -155,9 +176,20 @@ impl Difference {
                 let versions = [old.version.clone(), new.version.clone()];
                 let regressions = study.regressions();
                 let (scenarios, unpaired, lacks) = (Vec::new(), Vec::new(), study.lacks);
+                let (incomplete, too_few_seeds) = (!old.is_complete || !new.is_complete, study.has_too_few());
                 let study = Some(study);
                 Ok((
-                    Self { versions, tolerated, scenarios, study, unpaired, regressions, lacks },
+                    Self {
+                        versions,
+                        tolerated,
+                        scenarios,
+                        study,
+                        unpaired,
+                        regressions,
+                        lacks,
+                        incomplete,
+                        too_few_seeds,
+                    },
                     Metrics::new(),
                 ))
             }
@@ -211,7 +243,22 @@ impl Difference {
         let versions = [old.version.clone(), new.version.clone()];
         let compared = |name: &String| scenarios.iter().any(|it| it.scenario == *name && it.only_old == 0);
         let lacks = !old.scenarios.keys().all(compared);
-        Ok((Self { versions, tolerated, scenarios, study: None, unpaired, regressions, lacks }, metrics))
+        let incomplete = !old.is_complete || !new.is_complete;
+        let too_few_seeds = scenarios.iter().any(|one| one.has_too_few(&metrics[&one.scenario].changes));
+        Ok((
+            Self {
+                versions,
+                tolerated,
+                scenarios,
+                study: None,
+                unpaired,
+                regressions,
+                lacks,
+                incomplete,
+                too_few_seeds,
+            },
+            metrics,
+        ))
     }
 
     /// Whether there is a regression.
@@ -219,11 +266,20 @@ impl Difference {
         !self.regressions.is_empty()
     }
 
-    /// Whether there are too few seeds to judge some figure.
-    pub fn has_too_few(&self) -> bool {
-        let figures = self.scenarios.iter().flat_map(|it| &it.figures).map(|it| &it.values);
-        let of_study = self.study.iter().flat_map(|it| &it.quantities).flat_map(|it| &it.cells);
-        figures.chain(of_study.map(|it| &it.values)).any(|it| it.ruling == Ruling::TooFew)
+    pub(crate) fn outcome(&self) -> Outcome {
+        if self.regressed() {
+            Outcome::Regression
+        } else if self.lacks {
+            Outcome::PartMissing
+        } else if self.incomplete {
+            Outcome::Incomplete
+        } else if self.too_few_seeds {
+            Outcome::TooFewSeeds
+        } else if self.is_nothing() {
+            Outcome::NoChange
+        } else {
+            Outcome::NoRegression
+        }
     }
 
     /// Whether every run has the same records and verdicts as before.
@@ -292,6 +348,14 @@ impl OfScenario {
     /// Whether every run has the same records and verdicts as before.
     pub(super) fn is_nothing(&self) -> bool {
         self.same == self.pairs && self.verdicts.is_empty() && self.judged.is_empty()
+    }
+
+    /// Whether its runs differ and are too few for an interval, or too few have a figure that can regress.
+    fn has_too_few(&self, changes: &[experiment::Change]) -> bool {
+        self.same < self.pairs && self.pairs < FEWEST as u64
+            || changes
+                .iter()
+                .any(|change| change.metric.can_regress() && change.values.ruling == Ruling::TooFew)
     }
 
     fn regressions(&self, changes: &[experiment::Change], pairs: &[Pair<'_>]) -> Vec<String> {

@@ -8,6 +8,7 @@ use crate::experiment::metric::{
 use crate::experiment::{
     Comparable, ElectionFigures, Metric, Recovery, ServiceTimes, Traffic, Trial, Yardstick,
 };
+use crate::render::json::INCOMPLETE;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::Implementation;
@@ -52,6 +53,8 @@ pub struct Document {
     pub scenarios: BTreeMap<String, Runs>,
     /// The study, if the report is about one.
     pub study: Option<Study>,
+    /// Whether its command made all runs that were asked for.
+    pub is_complete: bool,
 }
 
 /// The runs of a scenario, by their seeds.
@@ -183,14 +186,22 @@ impl Document {
             return Err(format!("this is not a report about runs or a study: {found}\nhelp: {HELP}"));
         }
         let damaged = |error: serde_json::Error| format!("this report is damaged: {error}\nhelp: {HELP}");
-        let Head { format, version } = serde_json::from_str(text).map_err(damaged)?;
+        let Head { format, version, verdict } = serde_json::from_str(text).map_err(damaged)?;
         if format != FORMAT {
             return Err(format!(
                 "this report has format {format}, but this version of Squall reads format {FORMAT}"
             ));
         }
+
+        // A run that failed outweighs an interrupt in the verdict, and summaries up to 0.1.21 ignore it there.
+        let is_complete = !has("interrupted") && verdict.as_deref() != Some(INCOMPLETE);
         if has("study") {
-            return Ok(Self { version, scenarios: BTreeMap::new(), study: Some(Study::parse(text)?) });
+            return Ok(Self {
+                version,
+                scenarios: BTreeMap::new(),
+                study: Some(Study::parse(text)?),
+                is_complete,
+            });
         }
         let runs = if has("scenario") {
             let summary: Summary = serde_json::from_str(text).map_err(damaged)?;
@@ -204,7 +215,7 @@ impl Document {
             let whole: Whole = serde_json::from_str(text).map_err(damaged)?;
             whole.runs.into_iter().map(|run| (run.scenario.clone(), run.seed, run.into())).collect()
         };
-        Self::new(version, runs)
+        Ok(Self { is_complete, ..Self::new(version, runs)? })
     }
 
     fn new(version: String, runs: Vec<(String, u64, OfRun)>) -> Result<Self, String> {
@@ -223,7 +234,7 @@ impl Document {
         if scenarios.is_empty() {
             return Err("this report contains no runs\nhelp: name a report with at least one run".into());
         }
-        Ok(Self { version, scenarios, study: None })
+        Ok(Self { version, scenarios, study: None, is_complete: true })
     }
 }
 
@@ -231,6 +242,7 @@ impl Document {
 struct Head {
     format: u64,
     version: String,
+    verdict: Option<String>,
 }
 
 /// The summary of many seeds.

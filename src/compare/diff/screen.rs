@@ -20,7 +20,8 @@ impl Difference {
         scenarios.sort_by_key(|one| (!has_regressed(one), one.is_nothing()));
 
         let text = Page::screen(form, &last.text, |page, most| {
-            let (answer, _) = self.outcome().split_once("; ").unwrap_or((self.outcome(), ""));
+            let words = self.words();
+            let (answer, _) = words.split_once("; ").unwrap_or((&words, ""));
             page.title(answer, &format!("{old} -> {new}"));
             page.versions(self);
 

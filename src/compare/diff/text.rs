@@ -1,6 +1,6 @@
 //! The changes as text, Markdown and HTML.
 
-use super::compare::{Difference, Measured, Metrics, OfScenario, Parameter, Turn};
+use super::compare::{Difference, Measured, Metrics, OfScenario, Outcome, Parameter, Turn};
 use super::read::COUNTED_METRICS;
 use super::values::LEGEND;
 use crate::experiment::{Change, FEWEST, Ruling};
@@ -67,24 +67,23 @@ impl Difference {
                 page.paragraph(regression, BAD);
             }
             let style = if self.regressed() { BAD } else { Style::new() };
-            page.paragraph(&format!("Outcome: {}.", self.outcome()), style);
+            page.paragraph(&format!("Outcome: {}.", self.words()), style);
             page.difference(self, metrics);
         });
-        (format!("Difference: {}", self.outcome()), blocks)
+        (format!("Difference: {}", self.words()), blocks)
     }
 
     /// The outcome in a few words.
-    pub(super) fn outcome(&self) -> &'static str {
-        if self.regressed() {
-            "regression"
-        } else if self.lacks {
-            "no regression in what both reports contain; part of the old one is missing from the new one"
-        } else if self.is_nothing() {
-            "no change"
-        } else if self.has_too_few() {
-            "no regression in the verdicts; too few seeds to judge the figures"
-        } else {
-            "no regression"
+    pub(super) fn words(&self) -> String {
+        match self.outcome() {
+            Outcome::Regression => "regression".into(),
+            Outcome::PartMissing => "no verdict; part of the old report is missing from the new one".into(),
+            Outcome::Incomplete => "no verdict; a report is incomplete, so repeat its command".into(),
+            Outcome::TooFewSeeds => {
+                format!("no verdict; too few seeds, as each figure needs at least {FEWEST}")
+            }
+            Outcome::NoRegression => "no regression".into(),
+            Outcome::NoChange => "no change".into(),
         }
     }
 }
@@ -236,8 +235,12 @@ impl Page<'_> {
     }
 
     pub(super) fn outcome(&mut self, difference: &Difference) {
-        let style = if difference.regressed() { BAD } else { GOOD };
-        self.text += &format!("outcome: {}\n", self.styled(style, difference.outcome()));
+        let style = match difference.outcome() {
+            Outcome::Regression => BAD,
+            outcome if outcome.passes() => GOOD,
+            _ => ODD,
+        };
+        self.text += &format!("outcome: {}\n", self.styled(style, &difference.words()));
     }
 }
 

@@ -16,19 +16,30 @@ pub struct ResultsFile {
     file: File,
 }
 
+/// Why a results file can't be continued.
+#[derive(Debug)]
+pub enum NotOpened {
+    /// It has other content, so the same command would fail again.
+    Foreign(FileError),
+    /// It can't be written, or another process is writing it. The same command may succeed later.
+    Unwritable(FileError),
+}
+
 impl ResultsFile {
     /// Creates or continues the file for these seeds, and returns the runs already in it. Drops an incomplete
     /// last line.
     ///
     /// # Errors
     /// If it can't be written, another process is writing it, or it has other content.
-    pub fn open(path: &Path, header: &Header, seeds: &Seeds) -> Result<(Self, Vec<Sample>), FileError> {
-        let unusable = |e: io::Error| error(path, format!("can't be written: {e}"));
+    pub fn open(path: &Path, header: &Header, seeds: &Seeds) -> Result<(Self, Vec<Sample>), NotOpened> {
+        let unwritable = |why: &str| NotOpened::Unwritable(error(path, why));
+        let foreign = |why: &str| NotOpened::Foreign(error(path, why));
+        let unusable = |e: io::Error| unwritable(&format!("can't be written: {e}"));
         let options = File::options().read(true).write(true).create(true).truncate(false).open(path);
         let mut file = options.map_err(unusable)?;
         match file.try_lock() {
             Ok(()) => {}
-            Err(TryLockError::WouldBlock) => return Err(error(path, "another process is writing it")),
+            Err(TryLockError::WouldBlock) => return Err(unwritable("another process is writing it")),
             Err(TryLockError::Error(e)) => return Err(unusable(e)),
         }
         let mut text = Vec::new();
@@ -36,17 +47,17 @@ impl ResultsFile {
         let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |last| last + 1);
         let first = header.line() + "\n";
         if whole == 0 && !first.as_bytes().starts_with(&text) {
-            return Err(error(path, "this is not a results file of `squall fuzz`; it was not changed"));
+            return Err(foreign("this is not a results file of `squall fuzz`; it was not changed"));
         }
         let held = match whole {
             0 => Vec::new(),
-            _ => runs(&text[..whole], header, seeds).map_err(|why| error(path, why))?,
+            _ => runs(&text[..whole], header, seeds).map_err(|why| foreign(&why))?,
         };
         file.set_len(whole as u64).map_err(unusable)?;
         file.seek(SeekFrom::End(0)).map_err(unusable)?;
         let mut results = Self { path: path.to_owned(), file };
         if whole == 0 {
-            results.write(&first)?;
+            results.write(&first).map_err(NotOpened::Unwritable)?;
         }
         Ok((results, held))
     }
@@ -82,7 +93,12 @@ impl ResultsFile {
     }
 
     pub(crate) fn write(&mut self, line: &str) -> Result<(), FileError> {
-        self.file.write_all(line.as_bytes()).map_err(|e| error(&self.path, format!("can't be written: {e}")))
+        let end = self.file.stream_position();
+        self.file.write_all(line.as_bytes()).map_err(|e| {
+            // A part of a line would keep `squall merge` from reading the others.
+            let _ = end.and_then(|end| self.file.set_len(end));
+            error(&self.path, format!("can't be written: {e}"))
+        })
     }
 }
 

@@ -208,10 +208,10 @@ impl<'a> TableReport<'a> {
         }
     }
 
-    /// Removes the plans beside an `earlier` table of another file, and returns their paths. To apply such a
-    /// plan would undo the change. A plan that the user has edited stays.
+    /// Removes the plans beside an `earlier` table of a file with another `text`, and returns their paths.
+    /// To apply such a plan would undo the change. A plan that the user has edited stays.
     pub(crate) fn remove_outdated_plans(
-        &self,
+        text: &str,
         earlier: &Path,
         files: &Files,
     ) -> anyhow::Result<Vec<PathBuf>> {
@@ -220,8 +220,7 @@ impl<'a> TableReport<'a> {
             plans.into_iter().filter(|plan| plan.is_file() && files.is_free(plan, Kind::Planned)),
         );
 
-        let text = self.text_without_set.as_ref().unwrap_or(&self.origin.text);
-        if !plans.is_empty() && text_of_file_in(earlier).is_none_or(|earlier| earlier == *text) {
+        if !plans.is_empty() && text_of_file_in(earlier).is_none_or(|earlier| earlier == text) {
             plans.clear();
         }
         for plan in &plans {

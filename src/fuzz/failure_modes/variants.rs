@@ -42,6 +42,9 @@ const LEGEND: &str = "Each time is the longest outage of a typical run; - marks 
 pub(crate) struct Variants<'a> {
     conclusion: Vec<String>,
     variants: Vec<Variant<'a>>,
+    /// Why the command has not done all that was asked for, if it has not.
+    #[serde(skip)]
+    pub(crate) undone: Option<&'static str>,
 }
 
 #[derive(Serialize)]
@@ -156,10 +159,7 @@ impl<'a> Variants<'a> {
         self.tables().for_each(|table| total.add(table.verdict, table.total.digest.value()));
         total.runs = self.tables().map(|table| table.total.runs).sum();
         total.failed = self.tables().map(|table| table.total.failed).sum();
-        let words = self
-            .tables()
-            .find_map(|table| table.incomplete)
-            .map(|why| verdict_words(total.verdict, Some(why)));
+        let words = self.undone.map(|why| verdict_words(total.verdict, Some(why)));
         let last_lines = total.render_as(words.as_deref(), form);
 
         let screen = Page::screen(form, &last_lines, |page, most| {
@@ -171,7 +171,11 @@ impl<'a> Variants<'a> {
 
     pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
         let name = self.tables().next().map_or("", |table| table.scenario);
-        (format!("{name}: failure modes by value"), blocks(NO_KINDS, |page| self.fill(page, usize::MAX)))
+        let undone = self.undone.map_or(String::new(), |why| format!(" (incomplete, {why})"));
+        (
+            format!("{name}: failure modes by value{undone}"),
+            blocks(NO_KINDS, |page| self.fill(page, usize::MAX)),
+        )
     }
 
     fn tables(&self) -> impl Iterator<Item = &TableReport<'_>> {

@@ -10,10 +10,11 @@ use crate::experiment::batch::shares::{MetDespiteOutage, Share, Shares, Standsti
 use crate::experiment::batch::{Batch, CauseSum};
 use crate::experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
 use crate::experiment::verdict::Allowance;
-use crate::render::json::versioned;
+use crate::render::json::{INCOMPLETE, versioned};
 use crate::render::replication;
 use crate::render::service_json::Service;
 use serde::Serialize;
+use serde_json::{Value, json};
 use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
 use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, ServiceFigures, Summary};
@@ -48,7 +49,7 @@ impl Batch {
             interrupted: self.interruption(),
             failed: self.outcomes.total.failed,
             statement: self.statement(),
-            verdict: self.outcomes.total.verdict,
+            verdict: self.verdict_key(),
             allowed_failures: self.outcomes.allowance,
             liveness_not_judged: self.unjudged,
             lost_writes: Some(&self.lost_writes).filter(|lost| !lost.is_empty()),
@@ -92,10 +93,16 @@ impl Batch {
         ShortSummary {
             scenario: self.scenario.clone(),
             file: self.file.clone(),
-            verdict: self.outcomes.total.verdict,
+            verdict: self.verdict_key(),
             allowed_failures: self.outcomes.allowance,
             of_elections: self.of_elections(),
         }
+    }
+
+    /// Runs that passed are no pass while others are missing.
+    fn verdict_key(&self) -> Value {
+        let total = &self.outcomes.total;
+        if total.passes() && self.undone().is_some() { json!(INCOMPLETE) } else { json!(total.verdict) }
     }
 
     fn of_elections(&self) -> OfElections {
@@ -137,7 +144,7 @@ struct Document<'a> {
     interrupted: Option<Interruption>,
     failed: u64,
     statement: String,
-    verdict: RunVerdict,
+    verdict: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     allowed_failures: Option<Allowance>,
     /// Why runs that passed could not have failed by liveness; left out if they could.
@@ -194,7 +201,7 @@ struct OfElections {
 pub(crate) struct ShortSummary {
     scenario: String,
     file: String,
-    verdict: RunVerdict,
+    verdict: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     allowed_failures: Option<Allowance>,
     #[serde(flatten)]

@@ -9,3 +9,4 @@ mod junit;
 
 pub(crate) use annotations::{Annotations, as_text};
 pub(crate) use cases::{Broken, Cases, Invalid};
+pub(crate) use junit::shows_pass;

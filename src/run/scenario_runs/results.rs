@@ -154,6 +154,12 @@ impl<'a> Results<'a> {
         if figures.failed() && !is_allowed {
             on_failure(&figures);
         }
+
+        // A run that could not be repeated has not passed the check, so no file may say that it has.
+        let page = page.filter(|_| trouble.is_none() || figures.failed());
+        if let Some((_, batch)) = self.batch.as_mut().filter(|_| trouble.is_some()) {
+            batch.other_undone = Some("determinism was not checked");
+        }
         self.troubles.extend(trouble.map(|trouble| trouble.context(format!("seed {}", figures.seed))));
 
         let label = &self.labels[self.work.place_of_scenario(number)];

@@ -1,5 +1,6 @@
 //! The scenarios and seeds to run.
 
+use crate::experiment::ranking::MOST_COMPARED;
 use crate::experiment::{ServedLoad, Trial, agreeing_with, capacity};
 use crate::render::batch::NotRun;
 use crate::render::ci::Invalid;
@@ -86,6 +87,11 @@ impl Work {
     /// Whether its scenarios are those of `--vary`.
     pub(crate) fn is_varied(&self) -> bool {
         self.scenarios.iter().any(|scenario| !scenario.varied.is_empty())
+    }
+
+    /// Whether its runs are summed up in a comparison of the scenarios.
+    pub(crate) fn is_comparison(&self) -> bool {
+        self.is_varied() || self.seeds.is_some() && (2..=MOST_COMPARED).contains(&self.scenarios.len())
     }
 
     /// Number of inputs that are not run.

@@ -111,6 +111,23 @@ impl Kind {
         }
     }
 
+    /// Whether it shows how the runs of one command went, so that an earlier one could be taken for the result
+    /// of a later command. The other kinds are inputs of later commands, but for JUnit, which gets an error.
+    pub(super) const fn is_report(self) -> bool {
+        matches!(
+            self,
+            Self::Page
+                | Self::Picture
+                | Self::Json
+                | Self::Table
+                | Self::Csv
+                | Self::Prose
+                | Self::Trace
+                | Self::ModulePrints
+                | Self::History
+        )
+    }
+
     const fn is_scenario(self) -> bool {
         matches!(self, Self::Script | Self::Imported | Self::Incident | Self::Remedied | Self::Planned)
     }

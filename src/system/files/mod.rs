@@ -1,5 +1,6 @@
 //! Reads files named by users, and writes files completely or not at all.
 
+mod claim;
 pub(crate) mod kinds;
 pub(crate) mod logs;
 pub(crate) mod page;
@@ -23,6 +24,9 @@ use tempfile::NamedTempFile;
 
 /// The longest report that is read, in bytes. In memory it takes several times this size.
 pub const LONGEST_REPORT: u64 = 2 << 30;
+
+/// How the names of temporary files begin.
+const TEMPORARY: &str = ".squall-";
 
 /// Reads a file of at most `limit` bytes.
 ///
@@ -83,10 +87,19 @@ pub(crate) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
     Ok(file.commit()?)
 }
 
-/// Checks that files can be written to this folder, which may not exist yet. Leaves nothing behind.
+/// Removes an earlier output, which needs no room on the disk. The target of a link is emptied instead, and so
+/// is a file that can't be removed. Streams, devices and folders are left alone.
+pub(crate) fn withdraw(path: &Path) -> io::Result<()> {
+    if is_stream(path) || !path.is_file() || !path.is_symlink() && fs::remove_file(path).is_ok() {
+        return Ok(());
+    }
+    File::options().write(true).truncate(true).open(path).map(drop)
+}
+
+/// Checks that files may be written to this folder, which may not exist yet. Leaves nothing behind.
 ///
 /// # Errors
-/// If they can't.
+/// If they may not. A full disk is no mistake in the command, so it is left to the writes to report.
 pub fn writable_folder(folder: &Path) -> Result<(), FileError> {
     let unwritable = |e: &io::Error| error(folder, format!("can't be written: {}", plain(e)));
     let whole = std::path::absolute(folder).map_err(|e| unwritable(&e))?;
@@ -95,7 +108,12 @@ pub fn writable_folder(folder: &Path) -> Result<(), FileError> {
     if !there.is_dir() {
         return Err(error(folder, format!("can't be a folder, since {} is not one", there.display())));
     }
-    new_file_in(there).map(drop).map_err(|e| unwritable(&e))
+    match new_file_in(there) {
+        Err(e) if !matches!(e.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded) => {
+            Err(unwritable(&e))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// A file that replaces an old one only when it is complete: it is written to a temporary file beside it.
@@ -234,9 +252,8 @@ impl Drop for Unfinished {
     }
 }
 
-/// Makes interrupts remove unfinished files before they end the process.
-pub fn remove_unfinished_when_interrupted() {
-    const EXIT: i32 = 130;
+/// Makes an interrupt call `end`, which has to remove the unfinished files and exit.
+pub(crate) fn when_interrupted(end: fn() -> !) {
     // `timeout` signals the process and then its group, which is meant as one interrupt.
     const ECHO: std::time::Duration = std::time::Duration::from_millis(500);
     // If there is no handler, an interrupt ends the process and leaves such a file.
@@ -246,8 +263,7 @@ pub fn remove_unfinished_when_interrupted() {
         if REPORTS.load(Ordering::SeqCst) && now - *INTERRUPTED.get_or_init(|| now) < ECHO {
             return;
         }
-        remove_unfinished();
-        std::process::exit(EXIT);
+        end();
     });
 }
 
@@ -313,7 +329,7 @@ pub(crate) fn plain(error: &io::Error) -> String {
 /// A temporary file with the usual permissions of a new file.
 fn new_file_in(folder: &Path) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
-    builder.prefix(".squall-");
+    builder.prefix(TEMPORARY);
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt;

@@ -1,13 +1,17 @@
 //! The files that a command reads and writes. A command registers each output here before its work.
 //!
 //! No output may replace an input, another output, or a file with content of another [`Kind`].
+//!
+//! Once its input has proved valid, a command [begins](Files::begin): it locks its outputs, and removes the
+//! earlier reports in their place. However it ends, a report that exists is then its own.
 
+use super::claim::Claim;
 use super::kinds::Kind;
-use super::{is_stream, writable_folder};
-use squall_fuzzer::runner::{self, TextError, is_standard_input};
+use super::{is_stream, plain, withdraw, writable_folder};
+use squall_fuzzer::runner::{self, FileError, TextError, error, is_standard_input};
 use squall_language::scenario;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Metadata};
 use std::io;
 use std::path::{Component, Path, PathBuf};
@@ -45,6 +49,10 @@ pub(crate) struct Files {
     by_number: RefCell<BTreeMap<Number, (Use, Option<PathBuf>)>>,
     /// Texts that were read, by path.
     texts: RefCell<BTreeMap<PathBuf, Arc<str>>>,
+    /// The registered outputs.
+    outputs: RefCell<Vec<(PathBuf, Kind)>>,
+    /// Their locks, one for each folder.
+    claims: RefCell<Vec<Claim>>,
 }
 
 /// A device and the number of a file on it.
@@ -59,7 +67,13 @@ impl Files {
             .filter(Metadata::is_file);
         let output = || Use::Writes("standard output".into());
         let by_number = streams.filter_map(|stream| Some((number(&stream)?, (output(), None)))).collect();
-        Self { by_path: RefCell::default(), by_number: RefCell::new(by_number), texts: RefCell::default() }
+        Self {
+            by_path: RefCell::default(),
+            by_number: RefCell::new(by_number),
+            texts: RefCell::default(),
+            outputs: RefCell::default(),
+            claims: RefCell::default(),
+        }
     }
 
     /// Reads a text of at most `limit` bytes; `what` names the kind of text in messages.
@@ -109,7 +123,9 @@ impl Files {
         let (message, help) = match self.note(path, Use::Writes(option.to_owned())) {
             None => {
                 self.is_no_folder(option, path)?;
-                return refuse_other_kind(option, path, kind);
+                refuse_other_kind(option, path, kind)?;
+                self.outputs.borrow_mut().push((path.to_owned(), kind));
+                return Ok(());
             }
             Some(Use::Reads(input)) => {
                 let input = if *input == name.to_string() { "it".to_owned() } else { input };
@@ -139,6 +155,47 @@ impl Files {
             self.writes(option, &stem.with_added_extension(form), Kind::of_form(form))?;
         }
         Ok(())
+    }
+
+    /// Locks the registered outputs, and removes the earlier reports among them. Their folders have to exist.
+    ///
+    /// # Errors
+    /// If another command writes one of them, or an earlier report can't be removed.
+    pub(crate) fn begin(&self) -> Result<(), FileError> {
+        self.lock()?;
+        self.withdraw_reports()
+    }
+
+    /// The first step of [`Files::begin`], for a command that has to look at its earlier outputs.
+    pub(crate) fn lock(&self) -> Result<(), FileError> {
+        let mut folders: BTreeMap<PathBuf, BTreeSet<String>> = BTreeMap::new();
+
+        // A shard locks its results file itself, and thousands of shards may share a folder.
+        let outputs = self.outputs.borrow();
+        let shared = outputs.iter().filter(|(_, kind)| *kind != Kind::Results);
+        for path in shared.filter_map(|(path, _)| Place::new(path).path) {
+            if let Some((folder, name)) = path.parent().zip(path.file_name()) {
+                folders.entry(folder.to_owned()).or_default().insert(name.to_string_lossy().into_owned());
+            }
+        }
+
+        let help = "help: wait for that command, or give each command files of its own";
+        for (folder, names) in folders {
+            let claim = Claim::new(&folder, &names)
+                .map_err(|path| error(&path, format!("another process is writing it\n{help}")))?;
+            self.claims.borrow_mut().extend(claim);
+        }
+        Ok(())
+    }
+
+    /// The second step of [`Files::begin`]. It removes all that it can, and returns the first error.
+    pub(crate) fn withdraw_reports(&self) -> Result<(), FileError> {
+        let mut result = Ok(());
+        for (path, _) in self.outputs.borrow().iter().filter(|(_, kind)| kind.is_report()) {
+            result = result
+                .and(withdraw(path).map_err(|e| error(path, format!("can't be replaced: {}", plain(&e)))));
+        }
+        result
     }
 
     /// Whether an output of this kind may go to this path. For outputs that can take another name.

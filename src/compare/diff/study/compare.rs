@@ -7,7 +7,7 @@ use crate::compare::study::Kind;
 use crate::experiment::metric::{
     COLD_START, DOWNTIME, LONGEST_LEADERLESS, LONGEST_OUTAGE, MEAN_WAIT, TIME_WITH_SERVICE, WHOLE,
 };
-use crate::experiment::{Change, Metric, Pairs, Ruling, Values, Wish};
+use crate::experiment::{Change, FEWEST, Metric, Pairs, Ruling, Values, Wish};
 use serde::Serialize;
 use squall_judges::report::format::counted;
 use std::collections::BTreeMap;
@@ -143,6 +143,17 @@ impl OfStudy {
             unpaired,
             quantities,
         })
+    }
+
+    /// Whether its trials differ and are too few for an interval, or too few have a value that can regress.
+    pub(in crate::compare::diff) fn has_too_few(&self) -> bool {
+        let can_regress = |quantity: &&OfQuantity| {
+            Metric::named(&quantity.name)
+                .map_or(JUDGED.contains(&quantity.name.as_str()), Metric::can_regress)
+        };
+        let mut cells = self.quantities.iter().filter(can_regress).flat_map(|quantity| &quantity.cells);
+        !self.is_nothing() && self.seeds < FEWEST as u64
+            || cells.any(|cell| cell.values.ruling == Ruling::TooFew)
     }
 
     /// Whether all values are the same.

@@ -104,12 +104,17 @@ impl Difference {
         self.changes.iter().any(|change| change.ruling == Ruling::TooFew && change.in_doubt)
     }
 
+    /// Whether its runs can show that nothing has regressed.
+    pub(crate) fn has_verdict(&self) -> bool {
+        self.is_complete && self.missing.is_empty() && !self.has_too_few()
+    }
+
     /// The best verdict that a table with this difference can have.
     pub(crate) fn verdict(&self) -> RunVerdict {
         match self.violation() {
             Some(row) => row.verdict(),
             None if self.regressed => RunVerdict::Expectation,
-            None if self.missing.is_empty() && self.is_complete => RunVerdict::Pass,
+            None if self.has_verdict() => RunVerdict::Pass,
             None => RunVerdict::Vacuous,
         }
     }

@@ -23,7 +23,7 @@ impl Difference {
     pub(crate) fn headline(&self) -> &'static str {
         match self.outcome() {
             Outcome::Regression => "regression",
-            Outcome::Stopped => "the comparison was stopped",
+            Outcome::Stopped => "the comparison is incomplete",
             Outcome::TooFewSeeds => "too few seeds to judge",
             Outcome::RowsMissing => "some failure modes are no longer tested",
             Outcome::OtherGoal => "another goal, but no worse figures",
