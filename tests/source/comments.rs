@@ -19,7 +19,7 @@ fn comments_fit_the_width_of_the_code() {
     for folder in ["benches", "crates", "examples", "scenarios", "site", "src", "tests"] {
         let files = sources(&path(folder));
         assert!(!files.is_empty(), "{folder} has no source");
-        for file in files.iter().filter(|it| !it.starts_with(path("tests/api/released"))) {
+        for file in &files {
             let lines = too_wide(&fs::read_to_string(file).expect("a source"), width);
             wrong.extend(lines.iter().map(|line| format!("{}:{line}", file.display())));
         }

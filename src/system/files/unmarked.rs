@@ -1,4 +1,4 @@
-//! Recognises the reports of the releases up to 8e4adc0a, which have no mark.
+//! Recognises the reports of the releases up to 0.1.8, which have no mark.
 //!
 //! Those releases don't change, so neither do these patterns. A title alone could be a user's, so each
 //! pattern also has a part of the report's body.

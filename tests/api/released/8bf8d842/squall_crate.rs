@@ -1,4 +1,0 @@
-// @generated from commit 8bf8d842. Don't edit it: see tests/api/README.md.
-use squall_core::plan::{Transport};
-function!(fn squall::scenario::transport, (&str) -> Transport);
-same_in!(squall::plan, squall_core::plan: Action Arrival Backoff Breaker Budget Cell Chance ChangeRanges ClientGroup ClientRanges Clients ClockRanges Cluster ClusterRanges Core Corruption Cpu DiskPart Edge End Event Expectation Extras Fault FaultRanges FlowRanges Found FrameFault Goodput GroupName Guest HostRanges Implementation Integrity Jitter Lanes LimitRange Link Logs Machine Measure MeasuredFlushes Milestone Mix Moment Name Network NetworkRanges NodeState Overrides Plan Profile ReadRanges Request SessionRanges Sessions Settle Shape SnapshotRanges Span Start StartRanges StateCosts Storm StormRanges StormTrigger Strict Study System Target Transport Trigger Tuning WhenFull);

@@ -1,6 +1,0 @@
-// @generated from commit 8e4adc0a. Don't edit it: see tests/api/README.md.
-use squall_logs::{Cause, State};
-numbers!(Cause: Start 0, Transfer 1, Shutdown 2, Crash 3, Disk 4, Pause 5, Overload 6, Isolation 7, Link 8, QuorumDown 9, Disruption 10, Unknown 11, AllDown 12, MemberDown 13, Silence 14, Sealed 15, Certificate 16, Resolution 17, Address 18, ClusterId 19, Membership 20, Bootstrap 21, Quota 22, DiskFull 23, DamagedData 24, Access 25, Memory 26, Limit 27, Snapshot 28, Maintenance 29, Slowness 30, Clock 31, Version 32, Configuration 33, Complaint 34, Port 35);
-numbers!(State: Unknown 0, Serving 1, Waiting 2, Silent 3, CutOff 4, Behind 5, OutOfSpace 6, Down 7, Sealed 8, InAnotherCluster 9, FailingToStart 10, Removed 11, Stuck 12);
-variants!(enum Cause {Start, Transfer, Shutdown, Crash, Disk, Pause, Overload, Isolation, Link, QuorumDown, Disruption, Unknown, AllDown, MemberDown, Silence, Sealed, Certificate, Resolution, Address, ClusterId, Membership, Bootstrap, Quota, DiskFull, DamagedData, Access, Memory, Limit, Snapshot, Maintenance, Slowness, Clock, Version, Configuration, Complaint, Port; _});
-variants!(enum State {Unknown, Serving, Waiting, Silent, CutOff, Behind, OutOfSpace, Down, Sealed, InAnotherCluster, FailingToStart, Removed, Stuck; _});
