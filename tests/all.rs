@@ -14,6 +14,7 @@ mod docs;
 mod fuzzer;
 mod implementations;
 mod judges;
+mod programs;
 mod raft;
 mod real;
 mod scenarios;

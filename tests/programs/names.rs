@@ -1,0 +1,110 @@
+// Frozen at release 0.1.21. Only a documented break may edit it: see tests/README.md.
+
+//! Uses the Rust names that the docs mention in their text, but show in no program.
+
+use squall::ids::{Index, NodeId, Term, WriteId};
+use squall::plan::Plan;
+use squall::replica::*;
+use squall::report::{Election, ExtendedReport, ServiceFigures};
+use squall::testing::Storm;
+use squall::time::{Duration, LocalTime};
+
+// The table of modules on the front page of `cargo doc`.
+use squall::{
+    adapters, check, fuzz, history, plan, property, raft, replica, report, runner, scenario, testing, trace,
+    world,
+};
+
+const RULES: &[Rule] = &[Rule::new("one owner", "a lock has at most one owner")];
+
+struct MyRaft;
+
+impl Software for MyRaft {
+    fn boot(&self, _: Boot<'_>, _: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        Ok(Box::new(Silent))
+    }
+
+    fn boot_with_commit(
+        &self,
+        boot: Boot<'_>,
+        commit: Index,
+        _: &mut Effects,
+    ) -> Result<Box<dyn Replica>, Unrecoverable> {
+        guarded(|| Ok(Node { id: boot.id, term: Term(1), commit, write: WriteId(1) }))
+    }
+
+    fn classify(&self, _: u8, _: &[u8]) -> Option<Class> {
+        None
+    }
+
+    fn kind_name(&self, _: u8) -> &'static str {
+        "unknown"
+    }
+
+    fn content(&self, _: u8, _: &[u8]) -> Option<Content> {
+        Some(Content::Vote(true))
+    }
+
+    fn needs_term_before_log(&self) -> bool {
+        true
+    }
+
+    fn hidden(&self) -> Hidden {
+        let mut hidden = Hidden::default();
+        hidden.log = true;
+        hidden.term_and_vote = true;
+        hidden
+    }
+
+    fn rules(&self) -> &[Rule] {
+        RULES
+    }
+
+    fn lacks(&self) -> &[(&'static str, &'static str)] {
+        &[("max_batch_bytes", "it has no batches"), ("election_timeout", "it has its own timer")]
+    }
+}
+
+#[derive(Clone)]
+struct Node {
+    id: NodeId,
+    term: Term,
+    commit: Index,
+    write: WriteId,
+}
+
+impl Replica for Node {
+    fn step(&mut self, _: LocalTime, input: Input<'_>, out: &mut Effects) {
+        let Input::Propose { request, command } = input else { return input.refuse(None, out) };
+
+        // A replica with its own log, and its own format on disk.
+        let (index, bytes) = (self.commit, out.bytes(command));
+        out.push(Effect::Persist { id: self.write, write: Write::Files(bytes) });
+        out.push(Effect::Accepted { request, index, term: self.term });
+        out.push(Effect::Apply { first: index, entries: bytes });
+        out.keep_commit(index);
+
+        out.note(Topic::Held(0), b"");
+        out.note(Topic::Broken(0), b"two owners");
+        out.note(Topic::Matched { follower: self.id, index }, b"");
+        out.note(Topic::GrantsLease { lasts: Duration::from_secs(1) }, b"");
+    }
+
+    fn words_drawn(&self) -> u64 {
+        0
+    }
+
+    fn copy(&self) -> Option<Box<dyn Replica>> {
+        Some(Box::new(self.clone()))
+    }
+}
+
+fn fuzz_with_a_limit_on_shrinking() {
+    Storm::over(&MyRaft).shrink_within(std::time::Duration::from_secs(10)).fuzz("partitions", 0..10);
+}
+
+fn read_figures(plan: &Plan) {
+    let report: ExtendedReport = squall::Run::new(plan).judge().extended_report();
+    let _: Option<&Election> = report.elections.first();
+    let _: &ServiceFigures = &report.clients;
+}
