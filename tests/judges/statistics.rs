@@ -135,7 +135,12 @@ fn document(runs: &[Ran]) -> Document {
         counters: BTreeMap::new(),
     };
     let runs: Runs = (0..).zip(runs).map(|(seed, run)| (seed, of(run))).collect();
-    Document { version: "0".into(), scenarios: BTreeMap::from([("x".into(), runs)]), study: None }
+    Document {
+        version: "0".into(),
+        scenarios: BTreeMap::from([("x".into(), runs)]),
+        study: None,
+        is_complete: true,
+    }
 }
 
 /// The percentage of comparisons that report a regression, for a given number of runs on each side.
