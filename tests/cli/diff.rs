@@ -179,9 +179,9 @@ fn a_run_that_passed_and_fails_is_a_regression_with_any_number_of_seeds() {
     // Changed figures are shown, but there are too few runs for an interval.
     let other = bench.runs("c", &scenario("x", (900, 1200), ""), "0..3");
     let output = diff(&holds, &other, &["--full"]);
-    exits(&output, 0);
+    exits(&output, 4);
     assert!(stdout(&output).contains("too few: an interval needs 10 seeds in both"), "{}", stdout(&output));
-    assert_eq!(last(&output), "outcome: no regression in the verdicts; too few seeds to judge the figures");
+    assert_eq!(last(&output), "outcome: no verdict; too few seeds, as each figure needs at least 10");
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn what_is_in_one_report_only_is_told_beside_what_is_in_both() {
     exits(&output, 4);
     let text = stdout(&output);
     assert!(text.contains("not compared: y is in the old report only"), "{text}");
-    let outcome = "outcome: no regression in what both reports contain; part of the old one is missing from the new one";
+    let outcome = "outcome: no verdict; part of the old report is missing from the new one";
     assert_eq!(last(&output), outcome);
     let output = diff(&one, &both, &[]);
     exits(&output, 0);
@@ -249,6 +249,15 @@ impl Bench {
         exits(&output, 0);
         Path::new(&out).join("results.json").to_str().expect("a plain name").to_owned()
     }
+}
+
+#[test]
+fn studies_with_too_few_seeds_have_no_verdict() {
+    let bench = Bench::new();
+    let study = |name, timeouts| bench.study(name, &a_study(timeouts, "[3]"), &["--seeds", "0..9"]);
+    let (short, long) = (study("short", (150, 300)), study("long", (700, 900)));
+    exits(&diff(&short, &long, &[]), 4);
+    exits(&diff(&short, &short, &[]), 0);
 }
 
 #[test]

@@ -394,6 +394,10 @@ fn an_interrupt_ends_runs_with_what_is_there() {
     let read = |file: &str| fs::read_to_string(folder.path().join(file)).expect("a file");
     let summary: serde_json::Value = serde_json::from_str(&read("reports/leader-crash.json")).expect("JSON");
     assert_eq!(summary["runs"], runs);
+    assert_eq!(summary["verdict"], "incomplete");
+    assert_eq!(document["summaries"][0]["verdict"], "incomplete");
+    let report = name("reports/leader-crash.json");
+    exits(&squall(["diff", &report, &report]), 4);
     let left = |planned: u64| serde_json::json!({ "runs": runs, "planned": planned });
     assert_eq!((&document["interrupted"], &summary["interrupted"]), (&left(2_000_000), &left(1_000_000)));
     assert!(read("reports/leader-crash.txt").contains("; interrupted, of 1,000,000"));

@@ -27,6 +27,8 @@ mod gallery;
 mod hand_over;
 mod history;
 mod incidents;
+#[cfg(unix)]
+mod incomplete;
 mod inputs;
 mod learning;
 mod list;

@@ -99,9 +99,11 @@ impl Difference {
         }
     }
 
-    /// Whether a row looks worse, but has too few runs to tell.
+    /// Whether a row looks worse but has too few runs to tell, or most rows differ and have too few.
     pub(super) fn has_too_few(&self) -> bool {
-        self.changes.iter().any(|change| change.ruling == Ruling::TooFew && change.in_doubt)
+        let unjudged = || self.changes.iter().filter(|change| change.ruling == Ruling::TooFew);
+        unjudged().any(|change| change.in_doubt)
+            || unjudged().filter(|change| !change.new.only_informs()).count() > self.changes.len() / 2
     }
 
     /// Whether its runs can show that nothing has regressed.

@@ -381,6 +381,18 @@ fn the_outcome_is_the_gravest_that_applies() {
 }
 
 #[test]
+fn too_few_runs_that_differ_give_no_verdict() {
+    let verdict = |runs, old, new| {
+        let rows = |outage| [crash().failing(0, runs).outage(outage)];
+        compare(&rows(old), &rows(new)).verdict()
+    };
+    assert_eq!(verdict(1, 200, 770), RunVerdict::Vacuous);
+    assert_eq!(verdict(1, 200, 201), RunVerdict::Vacuous);
+    assert_eq!(verdict(1, 200, 200), RunVerdict::Pass);
+    assert_eq!(verdict(40, 200, 201), RunVerdict::Pass);
+}
+
+#[test]
 fn an_accepted_row_may_become_weak_but_a_weak_one_must_not_get_worse() {
     let regressed = |accepted: &str, old: ExampleRow, new: ExampleRow| {
         let (old, excuses) = (table(&[old]), Excuses::accepting(&[id(accepted)]));
