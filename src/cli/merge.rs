@@ -203,8 +203,8 @@ fn merge_table(
     Ok(output.settle(status, &troubles))
 }
 
-/// Takes over the outputs, gives each run and its line to `add`, and writes the merged file. Returns the seeds
-/// that are missing; none if a seed has two digests. `table_folder` is where a table goes.
+/// Takes over the outputs, gives each run and its line to `add`, and writes the merged file. Returns the
+/// seeds that are missing; none if a seed has two digests. `table_folder` is where a table goes.
 fn merge_runs(
     header: &Header,
     readers: &mut [ResultsReader],

@@ -180,8 +180,8 @@ pub(in crate::cli) struct Report<'a> {
 
 impl Report<'_> {
     /// Writes and prints the table, and only then searches for a plan and adds it. Takes the errors that came
-    /// before, and returns all. The verdict is printed last, since it says whether all files were written, also
-    /// those of `tell_ci`.
+    /// before, and returns all. The verdict is printed last, since it says whether all files were written,
+    /// also those of `tell_ci`.
     pub(in crate::cli) fn give(
         &self,
         answer: &mut TableReport<'_>,
@@ -256,8 +256,8 @@ fn withhold_pass(answer: &mut TableReport<'_>, troubles: &[anyhow::Error]) {
     }
 }
 
-/// Removes the earlier reports. If the table of a file with this `text` goes to a `folder`, also removes the plans
-/// there that are for another text.
+/// Removes the earlier reports. If the table of a file with this `text` goes to a `folder`, also removes the
+/// plans there that are for another text.
 pub(in crate::cli) fn withdraw_outputs(
     folder: Option<&Path>,
     text: &str,

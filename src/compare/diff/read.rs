@@ -193,7 +193,8 @@ impl Document {
             ));
         }
 
-        // A run that failed outweighs an interrupt in the verdict, and summaries up to 0.1.21 ignore it there.
+        // A run that failed outweighs an interrupt in the verdict, and summaries up to 0.1.21 ignore it
+        // there.
         let is_complete = !has("interrupted") && verdict.as_deref() != Some(INCOMPLETE);
         if has("study") {
             return Ok(Self {

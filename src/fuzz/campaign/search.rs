@@ -146,7 +146,8 @@ impl Search {
             self.campaign.interrupted = Some(Interruption { runs, planned: self.limits.seeds });
         }
 
-        // `--for` alone says how much to test. Beside `--seeds` it only keeps the command from taking too long.
+        // `--for` alone says how much to test. Beside `--seeds` it only keeps the command from taking too
+        // long.
         let is_unfinished = has_seeds_left && !self.is_enough;
         let is_unfinished_shard = is_unfinished && self.results.is_some();
         let lacks_time =

@@ -1,8 +1,9 @@
 //! Keeps two commands from writing the same files at once.
 //!
-//! A command lists its outputs in a hidden file in their folder, and holds a lock on that list until it ends. The
-//! system releases the lock of a killed process, so a list without a lock counts for nothing. Commands with
-//! different outputs can share a folder, and a command needs one open file per folder, not one per output.
+//! A command lists its outputs in a hidden file in their folder, and holds a lock on that list until it ends.
+//! The system releases the lock of a killed process, so a list without a lock counts for nothing. Commands
+//! with different outputs can share a folder, and a command needs one open file per folder, not one per
+//! output.
 
 use super::{TEMPORARY, Unfinished, files_in, new_file_in};
 use std::collections::BTreeSet;
@@ -21,8 +22,8 @@ pub(super) struct Claim {
 }
 
 impl Claim {
-    /// Claims the files with these names. Returns `None` if the folder takes no list, as on a full disk or a file
-    /// system without locks. That is no reason to refuse the work.
+    /// Claims the files with these names. Returns `None` if the folder takes no list, as on a full disk or a
+    /// file system without locks. That is no reason to refuse the work.
     ///
     /// # Errors
     /// The path of a file that another command has claimed.

@@ -111,8 +111,9 @@ impl Kind {
         }
     }
 
-    /// Whether it shows how the runs of one command went, so that an earlier one could be taken for the result
-    /// of a later command. The other kinds are inputs of later commands, but for JUnit, which gets an error.
+    /// Whether it shows how the runs of one command went, so that an earlier one could be taken for the
+    /// result of a later command. The other kinds are inputs of later commands, but for JUnit, which gets an
+    /// error.
     pub(super) const fn is_report(self) -> bool {
         matches!(
             self,

@@ -87,8 +87,8 @@ pub(crate) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
     Ok(file.commit()?)
 }
 
-/// Removes an earlier output, which needs no room on the disk. The target of a link is emptied instead, and so
-/// is a file that can't be removed. Streams, devices and folders are left alone.
+/// Removes an earlier output, which needs no room on the disk. The target of a link is emptied instead, and
+/// so is a file that can't be removed. Streams, devices and folders are left alone.
 pub(crate) fn withdraw(path: &Path) -> io::Result<()> {
     if is_stream(path) || !path.is_file() || !path.is_symlink() && fs::remove_file(path).is_ok() {
         return Ok(());
