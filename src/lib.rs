@@ -187,10 +187,10 @@ pub mod report {
         ClientOutage, Counters, Coverage, Denials, Election, Evidence, Excuse, Expected, Explanation,
         ExtendedReport, FaultSpan, Flooded, FrameFaults, Group, GroupService, Host, Inbox, Interruption,
         Judgement, Judges, Lag, Laggard, Lane, LastRecords, Leadership, Livelock, Losses, LostWrites,
-        Metrics, NoChanges, NoTransfers, OfNode, OneBreaker, Order, OrderState, Outage, Outcome, Point,
+        Metrics, NoChanges, NoTransfers, OfNode, OneBreaker, Order, OrderState, Outage, Outcome, Part, Point,
         Reached, Rejections, Reply, Report, RunVerdict, Served, ServiceFigures, Share, SlowPeriod, Source,
-        Standstill, StandstillSums, State, Stretch, Summary, Suspect, Task, Timeline, Timelines, Waits,
-        Waived, Waiver, Window, WriteAudit, kept_apart, option_of_other, shell_word, with_other,
+        Standstill, StandstillSums, State, Stretch, Summary, Suspect, Task, Timeline, Timelines, Untested,
+        Waits, Waived, Waiver, Window, WriteAudit, kept_apart, option_of_other, shell_word, with_other,
     };
     #[doc(hidden)]
     pub use squall_judges::report::{Shortfall, format, parameters};

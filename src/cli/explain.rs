@@ -81,7 +81,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Remedied))?;
     let progress = runner::Progress::of_wait("running the scenario");
-    let report = runner::extended_report(&plan);
+    let report = runner::Run::new(&plan).judge().with_evidence().extended_report();
     drop(progress);
 
     let question = Question {

@@ -12,7 +12,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_fuzzer::failure_modes::first_scheduled_fault;
 use squall_judges::report::{
-    Counters, ExtendedReport, FaultSpan, Judgement, Metrics, Report, RunVerdict, ServiceFigures,
+    Counters, ExtendedReport, FaultSpan, Judgement, Metrics, Report, RunVerdict, ServiceFigures, Untested,
 };
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -25,6 +25,7 @@ pub(crate) struct Trial {
     /// All expectations that failed, and the verdict if it has another reason.
     pub(crate) missed: Vec<String>,
     pub(crate) expected: Vec<Demanded>,
+    pub(crate) untested: Vec<Untested>,
     /// The safety rules that broke, even if the scenario expects or waives that.
     pub(crate) broken_rules: Vec<&'static str>,
     pub(crate) length: u64,
@@ -210,6 +211,7 @@ impl Trial {
             verdict: report.verdict,
             failure: report.failed().then(|| report.reason().unwrap_or_default()),
             missed,
+            untested: report.untested.clone(),
             expected: report
                 .expectations
                 .iter()

@@ -6,8 +6,8 @@ use super::{Metric, Pairs, SIDE_EFFECT_ERROR, Trial};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_core::statistics::mean;
-use squall_judges::report::RunVerdict;
 use squall_judges::report::format::counted;
+use squall_judges::report::{RunVerdict, Untested};
 
 /// Reads a number that every run has.
 pub(crate) type Figure = fn(&Trial) -> u64;
@@ -37,6 +37,16 @@ impl Trials {
     /// Number of runs.
     pub(crate) const fn seeds(&self) -> u64 {
         self.0.len() as u64
+    }
+
+    /// Takes back the passes if all these runs of one scenario left the same part of it untested.
+    pub(crate) fn judge_together(&mut self) {
+        let never_tested = Untested::in_all(self.0.iter().map(|trial| &trial.untested[..]));
+        let Some(Untested { why, .. }) = never_tested.first() else { return };
+        for trial in self.0.iter_mut().filter(|trial| trial.passes()) {
+            (trial.verdict, trial.failure) = (RunVerdict::Vacuous, Some(why.clone()));
+            trial.missed.push(format!("the verdict \"{}\"", trial.verdict));
+        }
     }
 
     /// Number of runs that passed.

@@ -2,7 +2,8 @@
 //! clients most.
 //!
 //! **The most serious verdict of a run is that of all.** The one exception is an [`Allowance`], which excuses
-//! missed expectations of safe runs, and nothing else.
+//! missed expectations of safe runs, and nothing else. Runs that pass have no verdict together if all of them
+//! left the same part of their scenario untested.
 
 use super::metric::{DOWNTIME, LONGEST_OUTAGE, MEAN_WAIT, TAIL_LATENCY, WORST_GROUP};
 use super::{Metric, is_slower_than_outages};
@@ -10,7 +11,7 @@ use serde::Serialize;
 use squall_core::statistics::{Interval, Z_95};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_judges::report::RunVerdict;
+use squall_judges::report::{RunVerdict, Untested};
 use std::collections::BTreeMap;
 
 /// If none of n seeds fails, then with 95 % confidence at most 3 in n do. That says nothing up to this n.
@@ -18,7 +19,7 @@ const RULE_OF_THREE: u64 = 3;
 
 /// What the verdict of many runs takes from each.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct RunOutcome {
+pub(crate) struct RunOutcome<'a> {
     pub(crate) verdict: RunVerdict,
     pub(crate) digest: Digest,
     /// Whether a safety rule broke. The verdict does not show one that the scenario waives or expects.
@@ -26,6 +27,7 @@ pub(crate) struct RunOutcome {
     pub(crate) lost_writes: bool,
     /// Whether a safety rule could be neither confirmed nor refuted.
     pub(crate) is_undecided: bool,
+    pub(crate) untested: &'a [Untested],
 }
 
 /// The outcomes of the runs of one scenario, counted.
@@ -37,6 +39,12 @@ pub(crate) struct Outcomes {
     /// Number of runs that broke a safety rule, with or without an excuse.
     pub(crate) unsafe_runs: u64,
     undecided_runs: u64,
+    /// Number of runs that passed with a part of the scenario untested.
+    pub(crate) untested_runs: u64,
+    /// The parts that no run has tested.
+    never_tested: Vec<Untested>,
+    /// Why the runs have no verdict although they passed; set by [`Self::conclude`].
+    pub(crate) lacking: Option<String>,
 }
 
 /// What some runs say about the share of all seeds that fail. Bounds have 95 % confidence.
@@ -71,8 +79,11 @@ pub(crate) enum SafetyVerdict {
 
 impl Outcomes {
     /// Adds a run, and returns whether it failed within the allowance.
-    pub(crate) fn add(&mut self, run: RunOutcome) -> bool {
+    pub(crate) fn add(&mut self, run: RunOutcome<'_>) -> bool {
         let is_allowed = self.allowance.as_mut().is_some_and(|allowance| allowance.excuses(run));
+        let earlier = (self.total.runs > 0).then_some(&self.never_tested[..]);
+        self.never_tested = Untested::in_all(earlier.into_iter().chain([run.untested]));
+        self.untested_runs += u64::from(run.verdict == RunVerdict::Pass && !run.untested.is_empty());
         self.total.add_run(run.verdict, run.digest, is_allowed);
         *self.runs_by_verdict.entry(run.verdict).or_default() += 1;
 
@@ -81,19 +92,32 @@ impl Outcomes {
         is_allowed
     }
 
+    /// Takes back a pass if all the `planned` runs left the same part untested, and returns why.
+    pub(crate) fn conclude(&mut self, planned: u64) -> Option<&str> {
+        let untested =
+            self.never_tested.first().filter(|_| self.total.passes() && self.total.runs == planned)?;
+        self.total.verdict = RunVerdict::Vacuous;
+        Some(self.lacking.insert(untested.why.clone()))
+    }
+
+    /// Number of runs that say something about the share of seeds that fail.
+    const fn telling_runs(&self) -> u64 {
+        self.total.runs - self.untested_runs
+    }
+
     pub(crate) fn failure_rate(&self) -> FailureRate {
-        let Total { runs, failed, .. } = self.total;
+        let failed = self.total.failed;
         match failed {
-            0 if runs <= RULE_OF_THREE => FailureRate::Unbounded,
+            0 if self.telling_runs() <= RULE_OF_THREE => FailureRate::Unbounded,
             0 => FailureRate::AtMost(self.failed_share().high),
             _ if self.runs_by_verdict.get(&RunVerdict::Vacuous) == Some(&failed) => FailureRate::OnlyVacuous,
             _ => FailureRate::Within(self.failed_share()),
         }
     }
 
-    /// The 95 % interval of the share of seeds that fail.
+    /// The 95 % interval of the share of seeds that fail, among those that test the whole scenario.
     pub(crate) fn failed_share(&self) -> Interval {
-        Interval::of_rate(self.total.failed, self.total.runs, Z_95)
+        Interval::of_rate(self.total.failed, self.telling_runs(), Z_95)
     }
 
     /// None unless the runs pass.
@@ -174,7 +198,7 @@ impl Allowance {
     }
 
     /// Counts a run, and returns whether its failure is allowed.
-    fn excuses(&mut self, run: RunOutcome) -> bool {
+    fn excuses(&mut self, run: RunOutcome<'_>) -> bool {
         let is_safe = !run.broke_rule && !run.lost_writes && !run.is_undecided;
         let is_excusable = run.verdict == RunVerdict::Expectation && is_safe;
 
@@ -219,17 +243,18 @@ pub(crate) fn main_harm(mean: impl Fn(Metric) -> Option<f64>, deadline: Duration
 mod tests {
     use super::*;
     use RunVerdict::{Expectation, Livelock, Panicked, Pass, Safety, Undecided, Vacuous};
+    use squall_judges::report::Part;
 
-    fn run(verdict: RunVerdict) -> RunOutcome {
+    fn run(verdict: RunVerdict) -> RunOutcome<'static> {
         RunOutcome { verdict, ..RunOutcome::default() }
     }
 
-    fn breaking_a_rule(verdict: RunVerdict) -> RunOutcome {
+    fn breaking_a_rule(verdict: RunVerdict) -> RunOutcome<'static> {
         RunOutcome { broke_rule: true, ..run(verdict) }
     }
 
     /// These runs, each as often as its number says. `allowed` percent of them may miss expectations.
-    fn outcomes(allowed: Option<f64>, runs: &[(u64, RunOutcome)]) -> Outcomes {
+    fn outcomes(allowed: Option<f64>, runs: &[(u64, RunOutcome<'_>)]) -> Outcomes {
         let seeds = runs.iter().map(|(times, _)| times).sum();
         let allowance = allowed.map(|percent| Allowance::new(percent / 100.0, seeds));
         let mut outcomes = Outcomes { allowance, ..Outcomes::default() };
@@ -299,6 +324,38 @@ mod tests {
         let rate = |runs| outcomes(None, &[(runs, run(Pass))]).failure_rate();
         assert_eq!([0, 3].map(rate), [FailureRate::Unbounded; 2]);
         assert_eq!([4, 300].map(rate), [0.75, 0.01].map(FailureRate::AtMost));
+    }
+
+    #[test]
+    fn passes_have_no_verdict_only_if_all_of_them_left_the_same_part_untested() {
+        let both = [Part::Faults, Part::Expectations].map(|part| Untested { part, why: format!("{part:?}") });
+        let (faults, expectations) = both.split_at(1);
+        let leaving = |untested| RunOutcome { untested, ..run(Pass) };
+
+        for (runs, verdict, why) in [
+            ([(9, leaving(faults)), (1, leaving(faults))], Vacuous, Some("Faults")),
+            ([(9, leaving(&both)), (1, leaving(expectations))], Vacuous, Some("Expectations")),
+            ([(9, leaving(faults)), (1, leaving(expectations))], Pass, None),
+            ([(9, leaving(faults)), (1, run(Pass))], Pass, None),
+            ([(1, run(Pass)), (9, leaving(faults))], Pass, None),
+            ([(9, leaving(faults)), (1, RunOutcome { untested: faults, ..run(Safety) })], Safety, None),
+            // The seeds that were not run may have tested it.
+            ([(4, leaving(faults)), (5, leaving(faults))], Pass, None),
+        ] {
+            let mut all = outcomes(None, &runs);
+            assert_eq!(all.conclude(10), why, "{runs:?}");
+            assert_eq!(all.total.verdict, verdict, "{runs:?}");
+        }
+    }
+
+    #[test]
+    fn runs_that_left_a_part_untested_do_not_tighten_the_bound() {
+        let untested = &[Untested { part: Part::Faults, why: String::new() }];
+        let rate = |tested| {
+            outcomes(None, &[(1_000, RunOutcome { untested, ..run(Pass) }), (tested, run(Pass))])
+                .failure_rate()
+        };
+        assert_eq!([3, 300].map(rate), [FailureRate::Unbounded, FailureRate::AtMost(0.01)]);
     }
 
     #[test]

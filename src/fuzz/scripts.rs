@@ -6,10 +6,11 @@
 
 use crate::render::page::kind_name;
 use squall_core::plan::Plan;
+use squall_core::trace::FaultSource;
 use squall_fuzzer::fuzz::{Failure, Signature};
 use squall_fuzzer::runner;
 use squall_fuzzer::runner::{Finding, shrunk};
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::report::{Judgement, Part, Report, RunVerdict};
 use squall_language::scenario;
 
 /// Why a run gives no script.
@@ -23,11 +24,25 @@ pub(crate) enum NoScript {
 /// The text of the script of a plan's run. An error is a message for the user.
 pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
     let Finding { report, script, .. } = runner::find(plan);
-    let script = statable(script)?;
+    let mut script = statable(script)?;
+
+    // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test an
+    // operation that only chance has refused.
+    let mut alone = runner::report(&script);
+    alone.untested.retain(|untested| {
+        let Part::Operation(FaultSource::Fault(place)) = untested.part else { return true };
+        let is_by_chance = report.untested.is_empty();
+        script.faults[place as usize].refused ^= is_by_chance;
+        !is_by_chance
+    });
+    alone.judge_alone();
+    let verdict = if report.failed() { report.verdict } else { alone.verdict };
 
     let mut head = format!(
-        "// {from} with seed {}, every fault as it happened.\n// verdict: {}\n// digest: {}\n",
-        plan.seed, report.verdict, report.digest
+        "// {from} with seed {}, every fault as it happened.\n// version: {}\n// verdict: {verdict}\n// digest: {}\n",
+        plan.seed,
+        report.implementation.version(),
+        report.digest
     );
     let left_out = plan.expectations.len() - script.expectations.len();
     if left_out > 0 {

@@ -168,6 +168,9 @@ struct Run<'a> {
     /// What the run lacks for a verdict; left out if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     lacking: Option<&'a str>,
+    /// What became of the parts of the scenario that the run did not test; left out if it tested all.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    untested: Vec<&'a str>,
     /// Why a run that passed could not have failed by liveness; left out if it could.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness_not_judged: Option<&'a str>,
@@ -401,6 +404,7 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         lost_writes: report.lost_writes,
         traceback: report.traceback.as_deref(),
         lacking: report.lacking.as_deref(),
+        untested: report.untested.iter().map(|untested| untested.why.as_str()).collect(),
         liveness_not_judged: report.liveness_not_judged(),
         panicked: report.panicked.as_deref(),
         nondeterminism: report.nondeterminism.as_deref(),

@@ -34,7 +34,7 @@ use squall_core::property::Property;
 use squall_core::time::Time;
 use squall_core::trace::{Digest, FaultSource, Record};
 use squall_judges::report::format::{count, counted, folded, moment, rounded, short, wrap};
-use squall_judges::report::{Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
+use squall_judges::report::{DATA_SAFETY, Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
@@ -298,7 +298,7 @@ impl Page<'_> {
         let (style, title) = match excuse {
             None => (BAD, format!("Violation of {name}")),
             Some(Excuse::Expected) => (ODD, format!("Expected violation of {name}")),
-            Some(Excuse::Waived) => (ODD, format!("Violation of {name}, which does not fail this run,")),
+            Some(Excuse::Waived) => (ODD, format!("Waived violation of {name}")),
             Some(Excuse::Consequence) => (ODD, format!("Resulting violation of {name}")),
         };
         let more = match violation.count {
@@ -376,7 +376,7 @@ impl Page<'_> {
     pub(crate) fn qualify_verdict(&mut self, verdict: RunVerdict, mut broken: Vec<&str>) {
         broken.retain(|rule| *rule != Property::SoundImplementation.name());
         let has_property = Property::ALL.iter().any(|property| broken.contains(&property.name()));
-        if verdict == RunVerdict::Safety && !has_property && !broken.is_empty() {
+        if verdict == RunVerdict::Safety && !has_property && !broken.is_empty() && broken != [DATA_SAFETY] {
             let (rules, are) = (broken.join("`, `"), if broken.len() == 1 { "is" } else { "are" });
             self.note(&format!(
                 "`{rules}` {are} not among Raft's safety properties, but every broken rule gets the same \

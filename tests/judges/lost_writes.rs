@@ -74,7 +74,7 @@ fn a_cluster_that_forgets_everything_loses_every_earlier_write() {
         assert_eq!(lost.count, before.len() as u64, "{cluster} {clients} {faults}");
         assert_eq!(lost.acknowledged, acknowledged(&records).count() as u64, "{cluster} {clients} {faults}");
         assert_eq!(((lost.first_operation, lost.first), lost.last), (before[0], before[before.len() - 1].1));
-        assert_eq!(report.verdict, RunVerdict::Pass, "{faults}");
+        assert_eq!(report.verdict, RunVerdict::Safety, "{faults}");
     }
 }
 

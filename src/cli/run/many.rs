@@ -156,6 +156,11 @@ impl<'a> Printer<'a> {
         self.progress = None;
         self.results.side_by_side.finish();
 
+        for (scenario, why) in &self.results.untested {
+            let file = scenario.path.display().to_string();
+            self.output.annotations.failed(&file, &scenario.plan.name, Some(why), None);
+        }
+
         // The verdict says whether all files were written.
         self.output.annotations.end();
         self.write_comparison();
@@ -279,6 +284,12 @@ impl<'a> Printer<'a> {
         if self.arguments.quiet && !lines.is_empty() {
             self.output.diagnose(&std::mem::take(&mut lines).trim_end());
         }
+
+        let mut page = Page::new(&form);
+        for (scenario, why) in &self.results.untested {
+            page.paragraph(&format!("No verdict on {}: in each seed, {why}.", scenario.name()), ODD);
+        }
+        lines += &page.text;
 
         if total.passes()
             && let [(first, why), others @ ..] = self.results.unjudged.as_slice()

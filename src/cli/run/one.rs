@@ -65,6 +65,7 @@ pub(super) fn run(
     let mut troubles = Vec::from_iter(printer.and_then(|printer| printer.end().err()));
 
     let Reported { mut report, judges, trouble } = checked.report(run, scenario.name(), 0);
+    report.report.judge_alone();
     report.capacity = scenario.capacity_under(&report);
     if arguments.check_determinism && trouble.is_none() && report.nondeterminism.is_none() {
         output.diagnose(&"determinism: the run was the same in a second process");

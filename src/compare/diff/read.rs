@@ -186,7 +186,8 @@ impl Document {
             return Err(format!("this is not a report about runs or a study: {found}\nhelp: {HELP}"));
         }
         let damaged = |error: serde_json::Error| format!("this report is damaged: {error}\nhelp: {HELP}");
-        let Head { format, version, verdict } = serde_json::from_str(text).map_err(damaged)?;
+        let Head { format, version, verdict, scenario, lacking, summaries } =
+            serde_json::from_str(text).map_err(damaged)?;
         if format != FORMAT {
             return Err(format!(
                 "this report has format {format}, but this version of Squall reads format {FORMAT}"
@@ -204,7 +205,7 @@ impl Document {
                 is_complete,
             });
         }
-        let runs = if has("scenario") {
+        let mut runs: Vec<(String, u64, OfRun)> = if has("scenario") {
             let summary: Summary = serde_json::from_str(text).map_err(damaged)?;
             let of = |run: OfSeed| OfRun { implementation: summary.implementation.clone(), ..run.into() };
             let each = summary.each.ok_or(
@@ -216,6 +217,16 @@ impl Document {
             let whole: Whole = serde_json::from_str(text).map_err(damaged)?;
             whole.runs.into_iter().map(|run| (run.scenario.clone(), run.seed, run.into())).collect()
         };
+
+        // Runs that pass one by one have no verdict together if none tested some part of their scenario.
+        let own = Together { scenario, lacking };
+        for together in summaries.iter().chain([&own]).filter(|together| together.lacking.is_some()) {
+            for (scenario, _, run) in &mut runs {
+                if together.scenario.as_ref() == Some(scenario) && run.verdict == RunVerdict::Pass {
+                    (run.verdict, run.reason) = (RunVerdict::Vacuous, together.lacking.clone());
+                }
+            }
+        }
         Ok(Self { is_complete, ..Self::new(version, runs)? })
     }
 
@@ -244,6 +255,17 @@ struct Head {
     format: u64,
     version: String,
     verdict: Option<String>,
+    scenario: Option<String>,
+    lacking: Option<String>,
+    #[serde(default)]
+    summaries: Vec<Together>,
+}
+
+/// What a report says of all runs of one scenario.
+#[derive(Deserialize)]
+struct Together {
+    scenario: Option<String>,
+    lacking: Option<String>,
 }
 
 /// The summary of many seeds.

@@ -96,11 +96,13 @@ impl<'a> Work<'a> {
             ran[place(piece)].extend(run);
         });
 
+        trials.iter_mut().for_each(Trials::judge_together);
         for sides in trials.chunks_mut(each as usize) {
             let yardstick = Yardstick::for_sides(&*sides);
             sides.iter_mut().for_each(|side| *side = side.measured_by(yardstick));
         }
         for (run, trial) in ran.iter_mut().flatten().zip(trials.iter().flat_map(|side| &side.0)) {
+            (run.verdict, run.reason) = (trial.verdict, trial.failure.clone());
             run.figures = FIGURES.map(|figure| (figure.metric().value)(trial));
         }
         (ran, self.verdicts(&trials))

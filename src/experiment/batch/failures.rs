@@ -2,7 +2,7 @@
 
 use super::Figures;
 use squall_core::check::Verdict;
-use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
+use squall_judges::report::{DATA_SAFETY, ExtendedReport, Judgement, RunVerdict};
 use std::cmp::Reverse;
 
 /// The ways in which runs failed, the most serious first.
@@ -37,6 +37,8 @@ impl FailureGroups {
 /// How a run broke its first rule, or missed its first expectation.
 fn evidence(report: &ExtendedReport) -> Option<String> {
     match report.verdict {
+        // The reason of such a run already has the whole message.
+        RunVerdict::Safety if report.checks.iter().any(|check| check.name == DATA_SAFETY) => None,
         RunVerdict::Safety => {
             let violations = report.checks.iter().filter_map(|check| match &check.verdict {
                 Verdict::Violated(violation) if report.excuse(check).is_none() => Some(violation),

@@ -12,7 +12,7 @@ use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::{
     CatchUp, Cause, Effect, ElectionRecord, ExtendedReport, GroupService, LostWrites, Report, RunVerdict,
-    ServiceFigures, StandstillSums, TwoLeaders, Window,
+    ServiceFigures, StandstillSums, TwoLeaders, Untested, Window,
 };
 
 /// The figures of a run.
@@ -54,6 +54,7 @@ pub struct Figures {
     pub(crate) waived: Vec<&'static str>,
     /// Why it passed without a chance to fail by liveness, if it did.
     pub(crate) unjudged: Option<&'static str>,
+    pub(crate) untested: Vec<Untested>,
     pub(crate) lost_writes: Option<LostWrites>,
     pub(crate) groups: Vec<GroupService>,
     /// The faults and defences that had no effect.
@@ -99,6 +100,7 @@ impl Figures {
             standstills: report.standstill_sums(),
             waived: report.waived().map(|check| check.name).collect(),
             unjudged: report.liveness_not_judged(),
+            untested: report.untested.clone(),
             lost_writes: report.lost_writes,
             groups: report.groups.clone(),
             idle: idle_effects(report),
@@ -112,13 +114,14 @@ impl Figures {
         self.verdict != RunVerdict::Pass
     }
 
-    pub(super) fn outcome(&self) -> RunOutcome {
+    pub(super) fn outcome(&self) -> RunOutcome<'_> {
         RunOutcome {
             verdict: self.verdict,
             digest: self.digest,
             broke_rule: !self.trial.broken_rules.is_empty(),
             lost_writes: self.lost_writes.is_some(),
             is_undecided: self.is_undecided,
+            untested: &self.untested,
         }
     }
 }

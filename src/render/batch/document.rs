@@ -51,6 +51,7 @@ impl Batch {
             statement: self.statement(),
             verdict: self.verdict_key(),
             allowed_failures: self.outcomes.allowance,
+            lacking: self.outcomes.lacking.as_deref(),
             liveness_not_judged: self.unjudged,
             lost_writes: Some(&self.lost_writes).filter(|lost| !lost.is_empty()),
             digest: self.outcomes.total.digest,
@@ -95,6 +96,7 @@ impl Batch {
             file: self.file.clone(),
             verdict: self.verdict_key(),
             allowed_failures: self.outcomes.allowance,
+            lacking: self.outcomes.lacking.clone(),
             of_elections: self.of_elections(),
         }
     }
@@ -147,6 +149,9 @@ struct Document<'a> {
     verdict: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     allowed_failures: Option<Allowance>,
+    /// What none of the runs tested; left out if they have a verdict.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lacking: Option<&'a str>,
     /// Why runs that passed could not have failed by liveness; left out if they could.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness_not_judged: Option<&'static str>,
@@ -204,6 +209,8 @@ pub(crate) struct ShortSummary {
     verdict: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     allowed_failures: Option<Allowance>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lacking: Option<String>,
     #[serde(flatten)]
     of_elections: OfElections,
 }

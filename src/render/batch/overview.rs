@@ -48,6 +48,9 @@ impl Batch {
             page.package(self.implementation);
             self.lost_writes.show(self.outcomes.total.runs, page);
             self.overview(page, most);
+
+            // The last lines say why runs have no verdict.
+            let confidence = if self.outcomes.lacking.is_some() { "" } else { confidence };
             let separator = if confidence.is_empty() { "" } else { "; " };
             page.paragraph(&format!("{confidence}{separator}--full has all tables"), FAINT);
         })

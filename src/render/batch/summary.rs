@@ -52,7 +52,8 @@ impl Batch {
         report: fn(&ExtendedReport, &Form<'_>) -> String,
     ) -> String {
         let mut page = Page::new(form);
-        if brief && self.outcomes.total.passes() && self.lost_writes.is_empty() {
+        let has_no_failure = self.outcomes.total.passes() || self.outcomes.lacking.is_some();
+        if brief && has_no_failure && self.lost_writes.is_empty() {
             return page.text;
         }
 
@@ -99,6 +100,14 @@ impl Batch {
     /// The conclusion in one sentence.
     pub(in crate::render) fn statement(&self) -> String {
         let (seeds, failed) = (counted(self.outcomes.total.runs, "seed"), count(self.outcomes.total.failed));
+        if let Some(why) = &self.outcomes.lacking {
+            return format!("no verdict from {seeds}: in each, {why}");
+        }
+
+        let seeds = match self.outcomes.untested_runs {
+            0 => seeds,
+            untested => format!("{seeds} ({} left a part untested)", count(untested)),
+        };
         match self.outcomes.failure_rate() {
             FailureRate::Unbounded => format!("no failure in {seeds}"),
             FailureRate::AtMost(share) => {

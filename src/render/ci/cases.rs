@@ -139,6 +139,13 @@ impl Cases {
         }
     }
 
+    /// Fails the last case, since all its runs left the same part of the scenario untested.
+    pub(crate) fn fail_as_untested(&mut self, why: &str) {
+        let Some(case) = self.0.last_mut() else { return };
+        let verdict = RunVerdict::Vacuous;
+        case.failure = Some(Broken::new(verdict, format!("{verdict}: in each seed, {why}")));
+    }
+
     /// Adds the runs of a scenario with one failure mode. A `failure` is a message and its replay command.
     pub(crate) fn add_mode(
         &mut self,

@@ -20,8 +20,8 @@ use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Record};
 use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
 use squall_judges::report::{
-    ExtendedReport, FaultSpan, GroupService, Judgement, Lag, Leadership, NOTICEABLE_WAIT, Report, RunVerdict,
-    with_other,
+    DATA_SAFETY, ExtendedReport, FaultSpan, GroupService, Judgement, Lag, Leadership, NOTICEABLE_WAIT,
+    Report, RunVerdict, with_other,
 };
 
 /// How many outages, faults, lagging members, broken rules and records are shown.
@@ -190,7 +190,7 @@ impl Page<'_> {
         for (place, (check, violation)) in violated.into_iter().enumerate() {
             // Writes that are not lost yet may be in danger.
             let is_worst = super::is_about_writes(check.name) && report.lost_writes.is_none();
-            if place < BROKEN || Some(place) == proven || is_worst {
+            if place < BROKEN || Some(place) == proven || is_worst || check.name == DATA_SAFETY {
                 self.violation(check.name, violation, report.excuse(check));
             }
             if Some(place) == proven {

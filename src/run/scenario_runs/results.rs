@@ -14,7 +14,9 @@ use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
-use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, arguments_for, with_other};
+use squall_judges::report::{
+    Effect, ExtendedReport, Interruption, RunVerdict, Timeline, arguments_for, with_other,
+};
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -71,6 +73,10 @@ impl<'a> Ran<'a> {
         let run = checked.judge(Run::new(&plan).with_options(&options).maybe_observed_by(recorder.as_mut()));
         let Reported { mut report, trouble, .. } = checked.report(run, scenario.name(), number);
 
+        if work.seeds() == 1 {
+            report.report.judge_alone();
+        }
+
         let is_shown = report.failed() && !wanted.json;
         if is_shown || is_written || wanted.json {
             report.capacity = scenario.capacity_under(&report);
@@ -95,6 +101,8 @@ pub(crate) struct Results<'a> {
     pub(crate) unjudged: Vec<(String, &'static str)>,
     /// Each scenario whose faults or defences had no effect in any of its runs, by its label.
     pub(crate) idle: Vec<(String, Vec<Effect>)>,
+    /// Each scenario without a verdict although its runs passed, with what none of them tested.
+    pub(crate) untested: Vec<(&'a Scenario, String)>,
     /// The batches of all scenarios, if there are several.
     pub(crate) side_by_side: SideBySide,
     pub(crate) rows: Vec<Figures>,
@@ -117,6 +125,7 @@ impl<'a> Results<'a> {
             total: Total { not_run: work.skipped(), ..Total::default() },
             unjudged: Vec::new(),
             idle: Vec::new(),
+            untested: Vec::new(),
             side_by_side: SideBySide::new(
                 work.scenarios
                     .first()
@@ -212,6 +221,11 @@ impl<'a> Results<'a> {
         if self.interruption().is_some() {
             batch.interrupt();
         }
+        if let Some(why) = batch.outcomes.conclude(self.work.seeds()) {
+            self.total.verdict = self.total.verdict.max(RunVerdict::Vacuous);
+            self.cases.fail_as_untested(why);
+            self.untested.push((scenario, why.to_owned()));
+        }
         if let [first, _, ..] = &self.work.scenarios[..] {
             self.side_by_side.complete(&batch, &scenario.plan, &first.plan);
         }
@@ -239,6 +253,9 @@ impl<'a> Results<'a> {
 
         if self.total.failed > 0 && self.total.passes() {
             statement += ", which is allowed";
+        }
+        if !self.untested.is_empty() {
+            statement += &format!("; no verdict on {}", counted(self.untested.len() as u64, "scenario"));
         }
         if let Some(interruption) = self.interruption() {
             statement += &format!("; {interruption}");

@@ -140,6 +140,9 @@ fn remove_actions(plan: &mut Plan, is_unwanted: impl Fn(&Action) -> bool) {
 pub(crate) fn complete(mut plan: Plan) -> Plan {
     adapters::restrict(&mut plan);
 
+    // The profile asked for these faults, so what they destroy is no bug of the software.
+    plan.extras.allows_data_loss = plan.can_lose_data();
+
     let mut best = with_expectations(&plan, plan.duration);
     if plan.duration > LONGEST_EXTENDED {
         return best;

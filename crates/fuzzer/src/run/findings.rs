@@ -28,7 +28,7 @@ pub fn find(plan: &Plan) -> Finding {
 /// [`find`] with options.
 pub fn find_with(plan: &Plan, options: &Options) -> Finding {
     let mut resolver = Resolver::default();
-    let run = Run::new(plan).with_options(options).observed_by(&mut resolver).judge();
+    let run = Run::new(plan).with_options(options).observed_by(&mut resolver).judge_with(Judges::new(plan));
     let report = run.with_evidence().report();
     Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
 }
@@ -101,5 +101,9 @@ pub fn statable(mut script: Plan) -> Result<Plan, String> {
 
 /// Whether a plan is a valid scenario that reads back as written.
 fn is_scenario(plan: &Plan) -> bool {
-    scenario::read(&scenario::write(plan)).is_ok_and(|(read, _)| read == *plan)
+    let Ok((mut read, _)) = scenario::read(&scenario::write(plan)) else { return false };
+
+    // The writer marks each operation that is certain to be refused. No run depends on that mark.
+    read.faults.iter_mut().zip(&plan.faults).for_each(|(read, planned)| read.refused = planned.refused);
+    read == *plan
 }

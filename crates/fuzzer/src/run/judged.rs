@@ -12,14 +12,14 @@ use squall_language::adapters::{self, SharedSoftware};
 use squall_language::scenario::{self, Errors};
 use std::borrow::Cow;
 
-/// Runs a plan and returns its report.
+/// Runs a plan and returns its report, as that of one seed among many.
 pub fn report(plan: &Plan) -> Report {
-    Run::new(plan).judge().with_evidence().report()
+    Run::new(plan).judge_with(Judges::new(plan)).with_evidence().report()
 }
 
-/// Runs a plan and returns its report with lost writes and groups of clients.
+/// The same with lost writes and groups of clients.
 pub fn extended_report(plan: &Plan) -> ExtendedReport {
-    Run::new(plan).judge().with_evidence().extended_report()
+    Run::new(plan).judge_with(Judges::new(plan)).with_evidence().extended_report()
 }
 
 /// Builds one run of a scenario. [`Run::judge`] simulates it.
@@ -88,13 +88,15 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Simulates the run, and checks the safety rules and the scenario's expectations. A panic of a node
-    /// becomes the run's verdict.
+    /// becomes the run's verdict. A run that leaves a part of its scenario [untested](Report::untested) is no
+    /// pass.
     pub fn judge(self) -> JudgedRun<'plan> {
         let judges = Judges::new(&self.plan);
-        self.judge_with(judges)
+        JudgedRun { is_alone: true, ..self.judge_with(judges) }
     }
 
-    /// Makes the run with these judges, which were made for its plan and have seen no records.
+    /// Makes the run with these judges, which were made for its plan and have seen no records. It counts
+    /// as one of many, so it may pass with a part untested.
     #[doc(hidden)]
     pub fn judge_with(mut self, mut judges: Judges) -> JudgedRun<'plan> {
         let default = Options::default();
@@ -123,6 +125,8 @@ pub struct JudgedRun<'plan> {
     /// The options with which the run is repeated.
     options: Options,
     evidence: Option<Evidence>,
+    /// Whether no other run can test what this one has missed.
+    is_alone: bool,
 }
 
 impl<'plan> JudgedRun<'plan> {
@@ -172,7 +176,7 @@ impl<'plan> JudgedRun<'plan> {
         options: &Options,
     ) -> Self {
         let outcome = impossible_effects::settle(outcome(&plan, ended, options), &plan, &judges);
-        Self { judges, outcome, plan, options: options.again(), evidence: None }
+        Self { judges, outcome, plan, options: options.again(), evidence: None, is_alone: false }
     }
 
     /// Adds the last records before the first violation to all reports. If there was a violation, the run is
@@ -185,15 +189,19 @@ impl<'plan> JudgedRun<'plan> {
 
     /// The report without outages and lags. No verdict depends on these.
     pub fn bare_report(&self) -> Report {
-        let mut report = Report::without_periods(&self.plan, &self.judges, self.outcome.clone());
-        report.evidence.clone_from(&self.evidence);
-        report
+        self.completed(Report::without_periods(&self.plan, &self.judges, self.outcome.clone()))
     }
 
     /// The report with outages and lags, each of which names its cause.
     pub fn report(&self) -> Report {
-        let mut report = Report::new(&self.plan, &self.judges, self.outcome.clone());
+        self.completed(Report::new(&self.plan, &self.judges, self.outcome.clone()))
+    }
+
+    fn completed(&self, mut report: Report) -> Report {
         report.evidence.clone_from(&self.evidence);
+        if self.is_alone {
+            report.judge_alone();
+        }
         report
     }
 

@@ -191,7 +191,10 @@ pub(crate) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Optio
 /// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these
 /// options.
 pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
-    let lost = lost_writes(plan, &report, options);
+    let lost = match judges.audit() {
+        Some(audit) => audit.lost(),
+        None => lost_writes(plan, &report, options),
+    };
     ExtendedReport::new(report, plan, judges, lost)
 }
 

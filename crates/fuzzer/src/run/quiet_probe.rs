@@ -23,7 +23,7 @@ pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<
     Failure::of(&JudgedRun::new(probe, watched.judges, ended, &options).bare_report())?;
 
     // Nearly all probes pass, so only now are the digest and the causes worth their time.
-    Some(Run::new(probe).with_options(&options).judge().report())
+    Some(Run::new(probe).with_options(&options).judge_with(Judges::new(probe)).report())
 }
 
 /// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.

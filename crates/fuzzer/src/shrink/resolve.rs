@@ -83,6 +83,7 @@ impl Resolver {
         // The storms go, since each of their faults is in the script.
         let mut extras = plan.extras.clone();
         extras.storm_triggers.clear();
+        extras.passes_untested = false;
         Plan {
             seed,
             extras,
@@ -135,7 +136,9 @@ impl Resolver {
             _ => End::Never,
         };
 
-        Fault { id, start: Start::At(observed.from), spread: Duration::ZERO, end, action, refused: false }
+        let refused =
+            matches!(observed.source, FaultSource::Fault(place) if plan.faults[place as usize].refused);
+        Fault { id, start: Start::At(observed.from), spread: Duration::ZERO, end, action, refused }
     }
 
     /// The observed faults from one place of the plan.

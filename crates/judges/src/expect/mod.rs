@@ -3,5 +3,6 @@
 
 pub(crate) mod expectations;
 pub(crate) mod promised_options;
+pub(crate) mod untested;
 pub(crate) mod vacuity;
 pub(crate) mod waivers;

@@ -99,8 +99,7 @@ impl ExtendedReport {
         let (account, election_record) = (metrics.account(end), metrics.election_record(plan, end));
         let compared_from = election_record.start_of_comparison(&account, &report.faults);
         Self {
-            // The audit reads the logs.
-            lost_writes: lost_writes.filter(|_| !judges.hidden().log),
+            lost_writes,
             hidden: judges.hidden(),
             traceback: judges.traceback.clone(),
             has_early_acknowledgement: judges.has_early_acknowledgement(),

@@ -1,5 +1,7 @@
 //! Checkers and metrics as one observer.
 
+use super::data_safety;
+use super::lost_writes::WriteAudit;
 use crate::contracts::Contracts;
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use crate::expect::promised_options::PromisedOptions;
@@ -24,6 +26,8 @@ pub struct Judges {
     promised_options: Option<Box<PromisedOptions>>,
     /// None unless the plan is strict about defences, or their state is asked for.
     contracts: Option<Box<Contracts>>,
+    /// None unless the run could lose data and pass the checkers.
+    audit: Option<Box<WriteAudit>>,
     metrics: Metrics,
     /// None if nothing is expected: then they cost nothing.
     expectations: Option<Box<Expectations>>,
@@ -64,6 +68,7 @@ impl Judges {
             checkers,
             promised_options,
             contracts: strict.defences.then(|| Box::new(Contracts::new(plan))),
+            audit: data_safety::needs_audit(plan).then(|| Box::new(WriteAudit::of_whole_run(plan))),
             metrics: Metrics::new(plan),
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
@@ -175,6 +180,11 @@ impl Judges {
         self.checkers.view()
     }
 
+    /// The audit of the clients' data, if the verdict depends on one.
+    pub fn audit(&self) -> Option<&WriteAudit> {
+        self.audit.as_deref()
+    }
+
     /// The measurements so far.
     pub fn metrics(&self) -> &Metrics {
         &self.metrics
@@ -233,6 +243,9 @@ impl Observer for Judges {
         if let Some(contracts) = &mut self.contracts {
             contracts.begins(software);
         }
+        if let Some(audit) = &mut self.audit {
+            audit.begins(software);
+        }
         if let Some(promised) = &mut self.promised_options {
             promised.begins(software, &mut self.checkers);
         }
@@ -248,6 +261,9 @@ impl Observer for Judges {
         self.checkers.observe(record);
         if let Some(contracts) = &mut self.contracts {
             contracts.observe(record, &mut self.checkers);
+        }
+        if let Some(audit) = &mut self.audit {
+            audit.observe(&record.apart());
         }
         if let Body::FaultStarted { .. }
         | Body::FaultEnded { .. }
@@ -266,7 +282,12 @@ impl Observer for Judges {
 
     #[inline(always)]
     fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
-        if let Some(contracts) = &mut self.contracts {
+        if let &Stimulus::Applied { index, data, write } = stimulus {
+            // With a copy of its own, only runs with an audit have to put the stimulus into memory.
+            if let Some(audit) = &mut self.audit {
+                audit.stimulated(time, at, &Stimulus::Applied { index, data, write });
+            }
+        } else if let Some(contracts) = &mut self.contracts {
             contracts.stimulated(self.checkers.view(), time, at, stimulus);
         }
     }

@@ -2,7 +2,6 @@
 
 use super::run_report::Report;
 use super::verdict::RunVerdict;
-use crate::expect::expectations::{Expected, Judgement};
 use crate::words::parameters::CLIENT_GROUPS;
 use squall_core::plan::{Event, Expectation, NodeState, Span};
 use squall_core::time::Duration;
@@ -10,12 +9,6 @@ use squall_core::time::Duration;
 impl Report {
     /// Why a run that passed would have passed with a deadlock too, and what to do; none if it would not.
     pub fn liveness_not_judged(&self) -> Option<&'static str> {
-        let is_waived = |expected: &Expected| expected.verdict == Judgement::Waived;
-        let are_all_waived = !self.expectations.is_empty() && self.expectations.iter().all(is_waived);
-        if self.verdict == RunVerdict::Pass && are_all_waived {
-            return Some("every expectation was waived; other seeds may test them");
-        }
-
         let is_judged = self.expectations.iter().any(|it| demands_liveness(&it.expectation));
         (self.verdict == RunVerdict::Pass && !is_judged).then_some(match self.service.invoked {
             _ if self.cut => "the run was stopped early; let it run to its end",

@@ -5,6 +5,7 @@
 //! which is passed to a form, depends on the machine.
 
 mod coverage;
+mod data_safety;
 mod effects;
 mod evidence;
 mod extended;
@@ -22,6 +23,7 @@ pub use crate::blame::{Awaited, Blame, Share, Source};
 #[doc(hidden)]
 pub use crate::expect::expectations::Shortfall;
 pub use crate::expect::expectations::{Excuse, Expected, Judgement};
+pub use crate::expect::untested::{Part, Untested};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
 #[doc(hidden)]
@@ -67,6 +69,7 @@ pub use crate::words::links::kept_apart;
 #[doc(hidden)]
 pub use crate::words::{format, parameters};
 pub use coverage::{Coverage, Group, Point, Reached};
+pub use data_safety::{ALLOW_DATA_LOSS, DATA_SAFETY};
 #[doc(hidden)]
 pub use effects::{Effect, Feature};
 pub use evidence::{Evidence, LastRecords};

@@ -1,11 +1,13 @@
 //! The report on one run.
 
 use super::coverage::Reached;
+use super::data_safety::{self, DATA_SAFETY};
 use super::evidence::Evidence;
 use super::judges::Judges;
-use super::verdict::{Livelock, Outcome, RunVerdict, excuse, gravest};
+use super::verdict::{Livelock, Outcome, RunVerdict, excuse, failures, gravest};
 use crate::blame::{self, outage::Outage};
 use crate::expect::expectations::{Excuse, Expected, Judgement};
+use crate::expect::untested::{Tested, Untested};
 use crate::expect::vacuity;
 use crate::expect::waivers::{self, Waiver};
 use crate::measure::breakers::OneBreaker;
@@ -62,6 +64,8 @@ pub struct Report {
     pub evidence: Option<Evidence>,
     /// Why the run shows nothing, such as "no node ever led"; none if it shows something.
     pub lacking: Option<String>,
+    /// The parts of the scenario that this run did not test.
+    pub untested: Vec<Untested>,
     /// Common mistakes of a new implementation that the run shows, such as a refused start.
     pub mistakes: Vec<String>,
     /// Why the run broke off, if it did.
@@ -141,12 +145,23 @@ impl Report {
     pub fn without_periods(plan: &Plan, judges: &Judges, mut outcome: Outcome) -> Self {
         outcome.cut |= outcome.is_at_limit();
         let (metrics, end) = (judges.metrics(), outcome.end);
-        let checks = judges.verdicts();
+        let mut checks = judges.verdicts();
         let counters = metrics.counters();
         let expectations = expectations_of(judges, &checks, &outcome);
         let faults = metrics.faults();
         let believed = metrics.first_believed();
         let waivers = waivers::waivers(plan, &faults, believed, metrics.clocks.apart());
+
+        // A run that fails by one of Raft's own rules needs no further reason.
+        if failures(&checks, &expectations, &waivers).next().is_none() {
+            checks.extend(judges.audit().and_then(data_safety::broken_by));
+        }
+
+        let (skipped, orders) =
+            (metrics.faults.skipped(plan), metrics.faults.orders.all(&metrics.memberships));
+        let tested =
+            Tested { plan, expectations: &expectations, faults: &faults, skipped: &skipped, orders: &orders };
+        let untested = tested.untested();
         let service = metrics.service(end);
         let lacking =
             vacuity::lacking(plan, (&counters, &service), &checks, &expectations).filter(|_| !outcome.cut);
@@ -172,10 +187,11 @@ impl Report {
             expectations,
             evidence: None,
             lacking: lacking.filter(|_| verdict == RunVerdict::Vacuous),
+            untested,
             panicked: outcome.panicked,
             livelock: outcome.livelock,
             nondeterminism: outcome.nondeterminism,
-            skipped: metrics.faults.skipped(plan),
+            skipped,
             faults,
             cut: outcome.cut,
             elections,
@@ -192,6 +208,13 @@ impl Report {
             simulated: end.since(Time::ZERO),
             events: outcome.events,
             timeline: None,
+        }
+    }
+
+    /// Takes this as the only run of its scenario. It is no pass then if it left a part untested.
+    pub fn judge_alone(&mut self) {
+        if let (RunVerdict::Pass, Some(untested)) = (self.verdict, self.untested.first()) {
+            (self.verdict, self.lacking) = (RunVerdict::Vacuous, Some(untested.why.clone()));
         }
     }
 
@@ -240,9 +263,10 @@ impl Report {
                 self.stop_at_limit().and_then(|stop| stop.lines().next()).or(rule).map(str::to_owned)
             }
             RunVerdict::Expectation => expected(Judgement::Failed),
-            RunVerdict::Safety => {
-                first.map(|(_, name, violation)| format!("{name} at {}", format::rounded(violation.time)))
-            }
+            RunVerdict::Safety => first.map(|(_, name, violation)| match name {
+                DATA_SAFETY => violation.message.clone(),
+                _ => format!("{name} at {}", format::rounded(violation.time)),
+            }),
             RunVerdict::Panicked => match (&self.panicked, first) {
                 (Some(why), _) if self.stop_at_limit().is_none() => {
                     Some(why.lines().next().unwrap_or_default().to_owned())
@@ -301,7 +325,7 @@ impl Report {
 
     /// The waiver of this check's rule; none if there is none, or the rule was violated before it applied.
     pub fn waiver(&self, check: &Check) -> Option<&Waiver> {
-        self.waivers.iter().find(|waiver| waiver.covers(check))
+        self.waivers.iter().find(|waiver| check.name != DATA_SAFETY && waiver.covers(check))
     }
 
     /// For how long there was no effective leader.

@@ -1,5 +1,6 @@
 //! How a run ended, and the verdict on it.
 
+use super::data_safety::DATA_SAFETY;
 use crate::expect::expectations::{self, Excuse, Expected, Judgement};
 use crate::expect::waivers::Waiver;
 use serde::{Deserialize, Serialize};
@@ -99,14 +100,10 @@ pub(super) fn gravest(
     (checks, expectations, waivers): (&[Check], &[Expected], &[Waiver]),
     is_empty: bool,
 ) -> RunVerdict {
-    let is_failure = |check: &Check| {
-        matches!(check.verdict, Verdict::Violated(_))
-            && excuse(check, checks, expectations, waivers).is_none()
-    };
     let is_undecided = |check: &Check| {
         matches!(check.verdict, Verdict::Undecided(_)) && !waivers.iter().any(|waiver| waiver.covers(check))
     };
-    let mut failures = checks.iter().filter(|check| is_failure(check)).peekable();
+    let mut failures = failures(checks, expectations, waivers).peekable();
     let is_broken = failures.peek().is_some();
     let is_panic_alone = failures.all(|check| check.name == Property::SoundImplementation.name());
     let any = |verdict| expectations.iter().any(|expected| expected.verdict == verdict);
@@ -129,6 +126,16 @@ pub(super) fn gravest(
     }
 }
 
+/// The checks that found a violation without an excuse.
+pub(super) fn failures<'a>(
+    checks: &'a [Check],
+    expected: &'a [Expected],
+    waivers: &'a [Waiver],
+) -> impl Iterator<Item = &'a Check> {
+    let violated = checks.iter().filter(|check| matches!(check.verdict, Verdict::Violated(_)));
+    violated.filter(|check| excuse(check, checks, expected, waivers).is_none())
+}
+
 /// Why the violation that this check found is no failure of the run; none if it found none, or if it is one.
 pub(super) fn excuse(
     check: &Check,
@@ -136,6 +143,10 @@ pub(super) fn excuse(
     expected: &[Expected],
     waivers: &[Waiver],
 ) -> Option<Excuse> {
+    if check.name == DATA_SAFETY {
+        return None;
+    }
+
     let is_waived =
         || matches!(check.verdict, Verdict::Violated(_)) && waivers.iter().any(|waiver| waiver.covers(check));
     expectations::excuse(check, checks, expected).or_else(|| is_waived().then_some(Excuse::Waived))

@@ -39,6 +39,7 @@ mod path;
 mod plain_values;
 mod problem;
 mod reader;
+mod released;
 mod rewrite;
 mod schema;
 pub mod shipped;
@@ -166,7 +167,8 @@ fn understand(
     limit: fn(&Plan, &mut Notes<'_>),
 ) -> Result<(Plan, Vec<Warning>), Errors> {
     meaning_of(text, Language::Scenario, |shape, notes| {
-        let plan = validate::plan(shape, implementation, notes);
+        let mut plan = validate::plan(shape, implementation, notes);
+        released::keep_verdict(&mut plan, text);
         if notes.is_clean() {
             limit(&plan, notes);
         }

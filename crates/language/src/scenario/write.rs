@@ -57,7 +57,7 @@ fn scenario(plan: &Plan) -> Scenario {
         end: Ending(fault.end),
         spread: fault.spread,
         overlap: overlapping[place],
-        refused: refused[place],
+        refused: fault.refused || refused[place],
         r#do: fault.action.clone(),
     };
     let trigger = |place| plan.extras.storm_triggers.get(&place);
@@ -87,6 +87,7 @@ fn scenario(plan: &Plan) -> Scenario {
         settle: plan.settle,
         assume: plan.extras.premises.iter().map(premise).collect(),
         expect: plan.expectations.clone(),
+        allow_data_loss: plan.extras.allows_data_loss,
         demand: plan.extras.demand.clone(),
         strict: Strict {
             steps: plan.extras.strict.steps,

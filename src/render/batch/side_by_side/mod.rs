@@ -172,6 +172,7 @@ impl SideBySide {
             row.safety = batch.safety();
             row.has_failed = !batch.total().passes();
             row.allowance = batch.outcomes.allowance;
+            row.trials.judge_together();
             row.setup = Setup::of(plan);
             (row.estimated_capacity, row.served_load) = (batch.estimated_capacity, batch.served_load);
             (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());

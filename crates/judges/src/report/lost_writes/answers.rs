@@ -17,8 +17,8 @@ pub(super) struct Write {
     pub(super) at: Time,
     /// The hash of its command.
     pub(super) content: Option<u64>,
-    pub(super) is_delete: bool,
-    /// The entries that answers to its call were about.
+    pub(super) request: Operation,
+    /// The entries that answers to its call were about; none if the answer was corrupted or forged.
     entries: Vec<EntryId>,
 }
 
@@ -108,10 +108,8 @@ impl Answers {
         let Outcome::Done { written, .. } = outcome else { return };
         let Call { content, entries } =
             self.answered.and_then(|it| self.calls.remove(&it)).unwrap_or_default();
-        // Without an entry the answer was corrupted or forged: no node gave it.
-        if request.is_some() && written && !entries.is_empty() {
-            let is_delete = matches!(request, Some(Operation::Delete { .. }));
-            self.writes.push(Write { operation, at, content, is_delete, entries });
+        if let Some(request) = request.filter(|_| written) {
+            self.writes.push(Write { operation, at, content, request, entries });
         }
     }
 }

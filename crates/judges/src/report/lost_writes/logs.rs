@@ -6,7 +6,7 @@ use squall_core::collections::{IdMap, SortedMap};
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::time::Time;
 use squall_core::trace::digest::chain_content;
-use squall_core::trace::{ActionKind, Body, Record};
+use squall_core::trace::{ActionKind, Body, Operation, Record};
 use squall_core::view::{ChainedEntry, Ends, EntryId, HashedLogs};
 
 /// The first and last index of each stretch of entries that a state machine dropped, in order.
@@ -52,7 +52,8 @@ impl History<'_> {
                 write.content.is_some_and(|it| chain_content(own.previous, own.term, it) == own.hash);
             // Deletes of a key look alike, so one that a leader appended for another request does not count.
             let proposed = self.proposed.get(&own.hash);
-            let is_another = write.is_delete && proposed.is_some_and(|at| !is_equal || *at > write.at);
+            let is_delete = matches!(write.request, Operation::Delete { .. });
+            let is_another = is_delete && proposed.is_some_and(|at| !is_equal || *at > write.at);
             (is_equal || has_command) && !is_another
         };
         own.is_none_or(is_same)

@@ -8,25 +8,32 @@
 //! one that committed. In that second case a write is also lost if no node has it. A node that is down counts
 //! with the log that it had, unless its disk was emptied.
 //!
-//! The audit keeps every entry and every write. So it is no part of the judges, and watches a second run if
-//! the first one [may have lost writes](WriteAudit::is_needed).
+//! It is also lost if no state machine stored it as its client asked, or if a write that nobody asked for
+//! replaced it. Corrupted and forged messages do that.
+//!
+//! The audit keeps every entry and every write. So it joins the judges only where a verdict may depend on it.
+//! Otherwise it watches a second run, if the first one [may have lost writes](WriteAudit::is_needed).
 
 mod answers;
 mod logs;
+mod stores;
 
 use super::run_report::Report;
+use crate::expect::waivers::Waived;
 use crate::measure::leadership::{Change, Places};
 use crate::words::format::{count, counted, moment};
 use answers::{Answers, Write};
 use logs::{Logs, Replica};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
-use squall_core::ids::{NodeId, OperationId, Term};
+use squall_core::ids::{Address, NodeId, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
+use squall_core::replica::{Hidden, Software};
 use squall_core::time::Time;
-use squall_core::trace::{ActionKind, Body, Observer, Record};
+use squall_core::trace::{ActionKind, Body, Observer, Record, Stimulus};
 use std::fmt;
+use stores::{Divergence, Stores};
 
 /// The acknowledged writes that a run lost. It is displayed as a sentence without its full stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -87,6 +94,12 @@ pub struct WriteAudit {
     /// Number of records to look at.
     records: u64,
     seen: u64,
+    /// The last of them, and its time.
+    latest: Option<(RecordId, Time)>,
+    /// The last one in which a node lost its disk or believed a false message.
+    damage: Option<(RecordId, Time)>,
+    hidden: Hidden,
+    stores: Stores,
     places: Places,
     logs: Logs,
     answers: Answers,
@@ -107,10 +120,18 @@ struct Reign {
 impl WriteAudit {
     /// An audit of the run that this report is about. It ends with the last record of that run.
     pub fn new(plan: &Plan, report: &Report) -> Self {
+        Self { records: report.counters.records, ..Self::of_whole_run(plan) }
+    }
+
+    pub(super) fn of_whole_run(plan: &Plan) -> Self {
         let nodes = plan.cluster.nodes() as usize;
         Self {
-            records: report.counters.records,
+            records: u64::MAX,
             seen: 0,
+            latest: None,
+            damage: None,
+            hidden: Hidden::default(),
+            stores: Stores::default(),
             places: Places::new(plan),
             logs: Logs::new(nodes),
             answers: Answers::default(),
@@ -127,30 +148,30 @@ impl WriteAudit {
             matches!(check.verdict, Verdict::Violated(_)) && check.name != Property::Linearizability.name()
         };
         let destroys = |action| matches!(action, Amnesia | CopyDisk | Diverge | Reinstall | Wipe);
+        let is_misled = report.waivers.iter().any(|waiver| waiver.what == Waived::SafetyOfTheLiving);
         report.service.done > 0
-            && (report.checks.iter().any(is_broken) || report.faults.iter().any(|it| destroys(it.action)))
+            && (report.checks.iter().any(is_broken)
+                || report.faults.iter().any(|it| destroys(it.action))
+                || is_misled)
     }
 
     /// The writes that are lost after the last record; none if all are there.
     pub fn lost(&self) -> Option<LostWrites> {
         let serving = self.places.serving_leader();
-        let (leader, replica) = match (serving, &self.committer) {
-            (Some(leader), _) => (leader, self.logs.replica(leader)),
-            (None, Some((leader, _, replica))) => (*leader, replica.clone()),
-            (None, None) => return None,
+        let last_leader = match (serving, &self.committer) {
+            (Some(leader), _) => Some((leader, self.logs.replica(leader))),
+            (None, committer) => committer.as_ref().map(|(leader, _, replica)| (*leader, replica.clone())),
         };
+
         let writes = &self.answers.writes;
-        let held_by = |replica: &Replica| -> Vec<bool> {
-            let history = self.logs.history(replica);
-            let holds = |write: &Write| self.answers.entries(write).any(|it| history.has(write, it));
-            writes.iter().map(holds).collect()
-        };
-        let by_leader = held_by(&replica);
+        let by_leader = last_leader.as_ref().map(|(_, replica)| self.held_by(replica));
         let mut by_any = vec![serving.is_some(); writes.len()];
         for replica in self.logs.replicas().filter(|_| serving.is_none()) {
-            by_any.iter_mut().zip(held_by(&replica)).for_each(|(any, holds)| *any |= holds);
+            by_any.iter_mut().zip(self.held_by(&replica)).for_each(|(any, holds)| *any |= holds);
         }
-        let lost: Vec<usize> = (0..writes.len()).filter(|at| !(by_leader[*at] && by_any[*at])).collect();
+
+        let is_kept = |at: usize| by_any[at] && by_leader.as_ref().is_none_or(|held| held[at]);
+        let lost: Vec<usize> = (0..writes.len()).filter(|at| !is_kept(*at)).collect();
         let (first, last) = (&writes[*lost.first()?], &writes[*lost.last()?]);
         Some(LostWrites {
             count: lost.len() as u64,
@@ -158,8 +179,32 @@ impl WriteAudit {
             first_operation: first.operation,
             first: first.at,
             last: last.at,
-            leader: (serving.is_some() || lost.iter().any(|at| by_any[*at])).then_some(leader),
+            leader: last_leader.map(|(leader, _)| leader).filter(|_| lost.iter().any(|at| by_any[*at])),
         })
+    }
+
+    /// For each acknowledged write, whether this replica has it.
+    fn held_by(&self, replica: &Replica) -> Vec<bool> {
+        let history = (!self.hidden.hides(Property::AcknowledgedWrites)).then(|| self.logs.history(replica));
+        let holds = |write: &Write| {
+            // Without logs, or without an entry to look for, only the state machines can tell.
+            let mut entries = self.answers.entries(write).peekable();
+            let history = history.as_ref().filter(|_| entries.peek().is_some());
+            let is_logged = history.is_none_or(|history| entries.any(|entry| history.has(write, entry)));
+            is_logged && !self.stores.lack(write.request)
+        };
+        self.answers.writes.iter().map(holds).collect()
+    }
+
+    /// The first sign that replicas hold different data, if there was one.
+    pub(super) fn divergence(&self) -> Option<Divergence> {
+        self.stores.divergence.filter(|_| !self.hidden.hides(Property::CommittedChain))
+    }
+
+    /// The record to blame for lost writes, and its time. No record shows the loss itself, so it is the last one
+    /// that destroyed data, or else the last of all.
+    pub(super) fn last_damage(&self) -> Option<(RecordId, Time)> {
+        self.damage.or(self.latest)
     }
 
     /// Notes the commit of an entry of this term. A deposed leader may still commit, but its successor has
@@ -180,11 +225,31 @@ impl WriteAudit {
 }
 
 impl Observer for WriteAudit {
+    fn begins(&mut self, software: &dyn Software) {
+        self.hidden = software.hidden();
+    }
+
+    #[inline(never)]
+    fn stimulated(&mut self, _: Time, at: Address, stimulus: &Stimulus<'_>) {
+        if let (&Stimulus::Applied { index, data, write }, Some(node), Some(seen)) =
+            (stimulus, at.as_node(), self.latest)
+        {
+            self.stores.applied(seen, node, (index, data), write);
+        }
+    }
+
+    #[inline(never)]
     fn observe(&mut self, record: &Record) {
         if self.is_done() {
             return;
         }
         self.seen += 1;
+        self.latest = Some((record.id, record.time));
+        if matches!(record.body, Body::Wiped | Body::DiskReplaced { .. } | Body::Believed { .. }) {
+            self.damage = self.latest;
+        }
+
+        self.stores.take(record);
         let change = self.places.take(record);
         self.logs.take(record, &self.places);
         self.answers.take(record);

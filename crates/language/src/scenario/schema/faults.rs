@@ -23,7 +23,7 @@ pub(in crate::scenario) struct Fault {
     pub spread: Duration,
     /// Whether it may overlap another fault that takes the same nodes down, pauses them, or does the same.
     pub overlap: bool,
-    /// Whether a membership change, or a transfer, is expected to be refused. Only where that is certain.
+    /// Whether a membership change, or a transfer, is expected to be refused.
     pub refused: bool,
     /// What it does.
     #[value(example = Crash(Leader))]

@@ -108,6 +108,8 @@ pub(super) struct Scenario {
     /// What the expectations take for granted. If one of these premises does not hold, they are all waived.
     #[value(form = "list of premises", off = [], example = [(nodes: [1], state: Leading, during: ("1s", "2s"))])]
     pub assume: Vec<Premise>,
+    /// Whether a run may lose acknowledged writes, or apply different commands, under waived rules.
+    pub allow_data_loss: bool,
     /// What the run has to show, besides safety.
     #[value(off = [], example = [LeaderWithin(bound: "2s", after: Start)])]
     pub expect: Vec<Expectation>,

@@ -12,39 +12,16 @@ struct Changes<'a> {
     setting: Setting<'a>,
 }
 
-/// Notes an error for each scripted change or transfer that is certainly refused, unless it is `meant` to be;
-/// and for each that is meant to be refused where that isn't certain.
-pub(super) fn check(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
-    for (place, problem) in problems(plan).into_iter().enumerate() {
-        match (problem, meant[place]) {
-            (Some((message, help)), false) => {
-                let help = format!("{help}; or write `refused: true` if it is meant to be refused");
-                notes.error(&FAULTS.item(place).field("do"), message, help);
-            }
-            (None, true) => {
-                let (message, help) = not_known(&plan.faults[place].action);
-                notes.error(&FAULTS.item(place).field("refused"), message, help);
-            }
-            (Some(_), true) | (None, false) => {}
-        }
-    }
-}
-
-/// Why an action can't have `refused: true`, and what to do.
-fn not_known(action: &Action) -> (&'static str, &'static str) {
-    match action {
-        Action::Transfer(_) => (
-            "this transfer is not certain to be refused",
-            "remove `refused`, and expect `Sometimes(TransferRefused)`. Without a leader the request waits, \
-             unless `OperatorAt` sends it to a node",
-        ),
-        action if action.changes_members() => (
-            "this change is not certain to be refused",
-            "remove `refused`, and expect `Sometimes(ChangeRefused)`. Without a leader the request waits, \
-             unless `OperatorAt` sends it to a node",
-        ),
-        _ => {
-            ("nobody can refuse this", "remove it; only changes of the members and transfers can be refused")
+/// Notes an error for each scripted change or transfer that is certainly refused, unless it is meant to be;
+/// and for each other fault that is meant to be refused.
+pub(super) fn check(plan: &Plan, notes: &mut Notes<'_>) {
+    for (place, (fault, problem)) in plan.faults.iter().zip(problems(plan)).enumerate() {
+        if let Some((message, help)) = problem.filter(|_| !fault.refused) {
+            let help = format!("{help}; or write `refused: true` if it is meant to be refused");
+            notes.error(&FAULTS.item(place).field("do"), message, help);
+        } else if fault.refused && target(&fault.action).is_none() {
+            let help = "remove it; only changes of the members and transfers can be refused";
+            notes.error(&FAULTS.item(place).field("refused"), "nobody can refuse this", help);
         }
     }
 }

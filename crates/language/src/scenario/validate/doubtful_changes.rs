@@ -10,12 +10,12 @@ use squall_core::plan::{Action, Expectation, Fault, Milestone, Moment, Plan, Sta
 use squall_core::replica::{Bug, Members};
 use squall_core::time::{Duration, Time};
 
-/// Warns of them, unless they are `meant` to be refused.
-pub(super) fn warn(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
+/// Warns of them, unless they are meant to be refused.
+pub(super) fn warn(plan: &Plan, notes: &mut Notes<'_>) {
     let setting = &Setting::of_plan(plan);
     let mut members = plan.cluster.members();
     let mut last: Option<(Time, usize)> = None;
-    for (at, place) in in_order(&plan.faults).into_iter().filter(|(_, place)| !meant[*place]) {
+    for (at, place) in in_order(&plan.faults).into_iter().filter(|(_, place)| !plan.faults[*place].refused) {
         let (action, item) = (&plan.faults[place].action, FAULTS.item(place));
         if let Some((message, mut help)) = problem(action, &members, setting) {
             if last.is_some() {
@@ -44,7 +44,7 @@ pub(super) fn warn(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
                 message,
                 "add a change, for example `Remove(Node(1))`",
             );
-        } else if refuses_early_changes && !meant[place] && is_hasty(fault) {
+        } else if refuses_early_changes && !fault.refused && is_hasty(fault) {
             let message = "a leader refuses changes until an entry of its own term is committed, and it has just been elected";
             notes.warn(
                 &FAULTS.item(place).field("when"),

@@ -23,6 +23,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     (extras.strict.steps, extras.strict.options) = (scenario.strict.steps, scenario.strict.options);
     extras.strict.defences = scenario.strict.defences;
     extras.strict.safety = scenario.strict.safety;
+    extras.allows_data_loss = scenario.allow_data_loss;
     extras.transport = scenario.network.transport;
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;

@@ -87,7 +87,6 @@ pub(super) fn plan(
     let may_overlap: Vec<bool> = (scenario.faults.iter().enumerate())
         .map(|(place, fault)| fault.overlap || notes.is_unread(&FAULTS.item(place)))
         .collect();
-    let refused: Vec<bool> = scenario.faults.iter().map(|fault| fault.refused).collect();
     let mut faults: Vec<Fault> = scenario.faults.into_iter().map(fault).collect();
     faults::check(&mut faults, &setting, notes);
     overlaps::check(&faults, &may_overlap, &setting, notes);
@@ -113,11 +112,11 @@ pub(super) fn plan(
     };
     adapters::leave_to_library(&mut plan, notes);
     if !notes.are_in_part() {
-        changes::check(&plan, &refused, notes);
-        waits::changes(&plan, &refused, notes);
+        changes::check(&plan, notes);
+        waits::changes(&plan, notes);
     }
     if notes.is_clean() {
-        warn_about_valid(&plan, &refused, notes);
+        warn_about_valid(&plan, notes);
     }
     duplicate_faults::warn(&plan, &may_overlap, notes);
     drifts::check(&plan, &may_overlap, notes);
@@ -135,8 +134,8 @@ pub(super) fn plan(
 }
 
 /// The warnings that only make sense for a plan without errors.
-fn warn_about_valid(plan: &Plan, refused: &[bool], notes: &mut Notes<'_>) {
-    doubtful_changes::warn(plan, refused, notes);
+fn warn_about_valid(plan: &Plan, notes: &mut Notes<'_>) {
+    doubtful_changes::warn(plan, notes);
     names::unused(plan, notes);
     lacks::warn(plan, notes);
     real_timers::warn(plan, notes);
@@ -144,7 +143,14 @@ fn warn_about_valid(plan: &Plan, refused: &[bool], notes: &mut Notes<'_>) {
 }
 
 fn fault(it: super::schema::Fault) -> Fault {
-    Fault { id: it.id, start: it.start.0, spread: it.spread, end: it.end.0, action: it.r#do, refused: false }
+    Fault {
+        id: it.id,
+        start: it.start.0,
+        spread: it.spread,
+        end: it.end.0,
+        action: it.r#do,
+        refused: it.refused,
+    }
 }
 
 /// Notes a text about a file that is too long or can't be shown.

@@ -4,11 +4,11 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::FAULTS;
 use squall_core::plan::{Fault, Milestone, Plan, Start};
 
-/// Notes an error for each of them. A scripted change is done at most once, and one that is `meant` to be
+/// Notes an error for each of them. A scripted change is done at most once, and one that is meant to be
 /// refused never; storms can make any number.
-pub(super) fn changes(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
+pub(super) fn changes(plan: &Plan, notes: &mut Notes<'_>) {
     let Plan { faults, storms, .. } = plan;
-    let makes = |place: usize| faults[place].action.changes_members() && !meant[place];
+    let makes = |place: usize| faults[place].action.changes_members() && !faults[place].refused;
     if storms.iter().any(|storm| storm.action.changes_members()) || !(0..faults.len()).any(makes) {
         return;
     }
