@@ -16,6 +16,7 @@ use crate::fuzz::campaign::{
 };
 use crate::fuzz::failure_modes::{TableReport, follow_up};
 use crate::render::page::Detail;
+use crate::system::build;
 use crate::system::files::kinds::Kind;
 use crate::system::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
@@ -271,6 +272,12 @@ fn refuse_other_implementation(
         return Err(Failure::bad_input(format!(
             "the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
         )));
+    }
+    if header.other_version().is_none() && header.build.is_some() && header.build != build::of(made) {
+        return Err(Failure::bad_input(
+            "the results were made by another build of the implementation\n\
+             help: merge them with the build that made them, or repeat the shards",
+        ));
     }
     Ok(())
 }

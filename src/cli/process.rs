@@ -23,7 +23,12 @@ pub(super) fn start(command: &str) -> SharedSoftware {
         end("SQUALL_STEP_TIMEOUT has to be a time above 0, such as 60s", Status::BadInput)
     };
     match Program::start(command, std::time::Duration::from_nanos(nanos), give_up) {
-        Ok(program) => Box::leak(Box::new(program)),
+        Ok(program) => {
+            if let Some(build) = program.build() {
+                crate::system::build::note_process(command, build);
+            }
+            Box::leak(Box::new(program))
+        }
         Err(why) => end(&format!("`{command}` failed at its start: {why}\n{HELP}"), Status::BadInput),
     }
 }

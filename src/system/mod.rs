@@ -2,6 +2,7 @@
 //!
 //! None of it affects a record of a run. This module imports no other folder of the program.
 
+pub(crate) mod build;
 pub(crate) mod files;
 pub(crate) mod play_server;
 pub(crate) mod second_process;

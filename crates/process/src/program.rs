@@ -120,6 +120,11 @@ impl Program {
         };
         Ok(Self { children: Arc::new(children), package, lacks, hidden })
     }
+
+    /// A text that changes with each edit of the program, if it has reported one.
+    pub fn build(&self) -> Option<&str> {
+        self.children.hello.build.as_deref()
+    }
 }
 
 /// Starts a child, and reads its first line.

@@ -13,6 +13,7 @@ const VERSION: u64 = 1;
 pub(crate) struct Hello {
     squall: u64,
     pub(crate) package: String,
+    pub(crate) build: Option<String>,
     #[serde(default)]
     pub(crate) has: Vec<Feature>,
     #[serde(default)]

@@ -1,5 +1,6 @@
 """The interface of an adapter, and the loop that steps it for Squall."""
 
+import hashlib
 import io
 import json
 import sys
@@ -76,7 +77,7 @@ def serve(
     nodes: dict[int, tuple[Host, Node]] = {}
     with open(0, "w", buffering=1, encoding="utf-8", closefd=False) as channel:
         options = {"has": has, "connections": connections, "set_aside": set_aside}
-        channel.write(json.dumps({"squall": 1, "package": package, **options}) + "\n")
+        channel.write(json.dumps({"squall": 1, "package": package, "build": _build(), **options}) + "\n")
 
         for line in sys.stdin.buffer:
             question = json.loads(line)
@@ -124,3 +125,16 @@ def _step(host: Host, node: Node, question: dict[str, Any]) -> dict[str, object]
         state["wake"] = round(state["wake"] * MICROSECONDS) + 1
     effects, host.effects = host.effects, []
     return {"effects": effects, "state": state}
+
+
+def _build() -> str | None:
+    """A hash of the imported code outside the standard library, or None if some of it can't be read."""
+    digest = hashlib.sha256()
+    for name, module in sorted(sys.modules.items()):
+        file = getattr(module, "__file__", None)
+        if file and name.partition(".")[0] not in sys.stdlib_module_names:
+            try:
+                digest.update(Path(file).read_bytes())
+            except OSError:
+                return None
+    return digest.hexdigest()[:16]

@@ -39,6 +39,16 @@ def printed(pattern: str, output: str) -> str:
     return found[1]
 
 
+def test_an_edited_program_inherits_no_results() -> None:
+    shard = "fuzz lean --seeds 2..3 --shard 1/1 --out results"
+    squall(shard, code=0)
+    assert "1 of them are there already" in squall(shard, code=0)
+
+    Path("node.py").write_text(Path("node.py").read_text() + "# edited\n")
+    assert "different builds" in squall(shard, code=2)
+    assert "another build" in squall("merge results", code=2)
+
+
 def test_no_file_starts_a_program() -> None:
     command = "touch started; python3 node.py"
     squall("resolve test.ron --out script.ron", command, code=0)

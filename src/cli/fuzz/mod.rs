@@ -305,7 +305,7 @@ impl Arguments {
         let mut header = Header::new(&profile.name, &self.profile, text, seeds, has_coverage, self.events);
         header.implementation =
             (profile.implementation != own).then(|| profile.implementation.name().to_owned());
-        header.version = profile.implementation.version();
+        header.made_with(profile.implementation);
         header.learning = self.learn;
         header.recover_within = self.recover_within;
         header.series = self.series(&seeds.range);

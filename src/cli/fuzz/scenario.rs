@@ -56,7 +56,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
     let mut header = Header::new(&scenario.plan.name, file, text, &seeds, false, arguments.events);
     header.implementation = arguments.whose.implementation.map(|named| named.name().to_owned());
-    header.version = scenario.plan.cluster.implementation.version();
+    header.made_with(scenario.plan.cluster.implementation);
     header.recover_within = arguments.recover_within;
     let (results, _) = arguments.results(&header, &seeds, output)?;
     let written = written_text(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;

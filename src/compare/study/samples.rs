@@ -1,6 +1,7 @@
 //! The values of a cell's trials.
 
 use super::quantity::quantities;
+use crate::system::build;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::{Cell, Study};
 use squall_fuzzer::study::Trial;
@@ -83,7 +84,8 @@ pub fn key(study: &Study, cell: &Cell, scenario: &str) -> String {
 
 /// The same for a study with this many trials.
 pub fn key_with(trials: u64, study: &Study, cell: &Cell, scenario: &str) -> String {
-    let version = cell.plan.cluster.implementation.version();
+    let implementation = cell.plan.cluster.implementation;
+    let version = implementation.version() + &build::of(implementation).unwrap_or_default();
     let first_seed = study.first_seed;
     let all = format!("{version} {first_seed} {trials} {:?} {scenario}", cell.measure);
     format!("{:032x}", xxh3_128(all.as_bytes()))

@@ -1,8 +1,8 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
 use super::{Samples, key, key_with};
-use crate::system::files;
 use crate::system::files::{create_folder, write_file};
+use crate::system::{build, files};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Measure, Study};
 use squall_core::time::Duration;
@@ -93,6 +93,12 @@ impl<'a> Work<'a> {
     /// Loads trials of earlier calls, also of those with more or fewer trials.
     pub(crate) fn take_kept(&mut self) {
         let study = self.study;
+        let may_be_edited =
+            |cell: &Cell| build::of(cell.plan.cluster.implementation).as_deref() == Some(build::UNKNOWN);
+        if study.cells.iter().any(may_be_edited) {
+            return;
+        }
+
         for pending in &mut self.cells {
             let key = pending.samples.key();
             let text = fs::read_to_string(file(&self.folder, key)).ok();

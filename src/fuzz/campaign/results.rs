@@ -8,9 +8,11 @@
 
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
+use crate::system::build;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
+use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_core::trace::digest::content;
 use squall_fuzzer::fuzz::Strategy;
@@ -29,6 +31,9 @@ pub struct Header {
     results: u32,
     /// The version of Squall that made the runs, with the package of a guest.
     pub(crate) version: String,
+    /// The build of the user's program, if that made the runs.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) build: Option<String>,
     /// The profile's name.
     pub profile: String,
     /// The profile as named in the command.
@@ -77,6 +82,12 @@ pub enum Mismatch {
     /// They were made by different versions.
     #[error("one was made by Squall {0}, the other by {1}")]
     Version(String, String),
+    /// The user's program was edited between them.
+    #[error("they were made by different builds of the implementation")]
+    Build,
+    /// The user's program may have been edited between them.
+    #[error("the implementation may have been edited since, as it reports no `build`")]
+    UnknownBuild,
     /// They have different profiles, or differ in `--learn`, `--series` or `--recover-within`.
     #[error("one has the profile {0}, the other {1}")]
     Profile(String, String),
@@ -117,6 +128,7 @@ impl Header {
         Self {
             results: FORMAT,
             version: env!("CARGO_PKG_VERSION").to_owned(),
+            build: None,
             profile: profile.to_owned(),
             named: named.to_owned(),
             hash: hash(text),
@@ -130,6 +142,12 @@ impl Header {
             ranges: vec![Asked { from: seeds.range.start, to: seeds.range.end }],
             shard: (!seeds.shard.is_whole()).then(|| seeds.shard.to_string()),
         }
+    }
+
+    /// Notes the code that makes the runs.
+    pub(crate) fn made_with(&mut self, implementation: Implementation) {
+        self.version = implementation.version();
+        self.build = build::of(implementation);
     }
 
     /// Reads the first line of a file.
@@ -228,6 +246,9 @@ impl Header {
     /// If they differ.
     pub fn is_continued_by(&self, other: &Self) -> Result<(), Mismatch> {
         self.same_runs(other)?;
+        if self.build.as_deref() == Some(build::UNKNOWN) {
+            return Err(Mismatch::UnknownBuild);
+        }
         if self.ranges != other.ranges {
             let hull = |header: &Self| {
                 let ranges = header.ranges();
@@ -268,6 +289,9 @@ impl Header {
         }
         if self.implementation != other.implementation {
             return Err(Mismatch::Implementation);
+        }
+        if self.build != other.build {
+            return Err(Mismatch::Build);
         }
         Ok(())
     }
@@ -455,6 +479,18 @@ mod tests {
         assert_eq!(one.is_continued_by(&one), Ok(()));
         assert!(matches!(one.is_continued_by(&header(0, 10, "2/2")), Err(Mismatch::Shard(..))));
         assert!(matches!(one.is_continued_by(&header(0, 11, "1/2")), Err(Mismatch::Range(..))));
+    }
+
+    #[test]
+    fn a_file_is_continued_only_by_a_build_that_is_known_to_be_the_same() {
+        let of = |build: &str| Header { build: Some(build.into()), ..header(0, 10, "1/2") };
+        assert_eq!(of("a").is_continued_by(&of("a")), Ok(()));
+        assert_eq!(of("a").is_continued_by(&of("b")), Err(Mismatch::Build));
+        assert_eq!(of("a").join(of("b")), Err(Mismatch::Build));
+
+        let unknown = of(build::UNKNOWN);
+        assert_eq!(unknown.is_continued_by(&unknown), Err(Mismatch::UnknownBuild));
+        assert!(unknown.clone().join(unknown).is_ok());
     }
 
     #[test]

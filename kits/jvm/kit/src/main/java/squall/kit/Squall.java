@@ -11,17 +11,21 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import com.google.gson.annotations.SerializedName;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.zip.CRC32;
 
 /** Connects a Raft on the JVM to Squall. The guide is docs/processes.md. */
 public final class Squall {
@@ -74,6 +78,7 @@ public final class Squall {
     var answers = new FileOutputStream(FileDescriptor.in);
     JsonObject hello = JSON.toJsonTree(about).getAsJsonObject();
     hello.addProperty("squall", 1);
+    hello.addProperty("build", build());
     answers.write((hello + "\n").getBytes(UTF_8));
 
     Map<Long, Instance> instances = new HashMap<>();
@@ -126,5 +131,27 @@ public final class Squall {
     }
     StackTraceElement[] stack = error.getStackTrace();
     return stack.length == 0 ? error.toString() : error + " at " + stack[0];
+  }
+
+  /** A checksum of the code on the class path, and of a source file that is run directly. */
+  private static String build() throws IOException {
+    var checksum = new CRC32();
+    String source = System.getProperty("jdk.launcher.sourcefile");
+    if (source != null) {
+      checksum.update(Files.readAllBytes(Path.of(source)));
+    }
+
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      if (!Files.exists(Path.of(entry))) {
+        continue;
+      }
+      try (var files = Files.walk(Path.of(entry).toRealPath())) {
+        var code = files.filter(file -> file.toString().matches(".*[.](class|jar)"));
+        for (Path file : code.filter(Files::isRegularFile).sorted().toList()) {
+          checksum.update(Files.readAllBytes(file));
+        }
+      }
+    }
+    return Long.toHexString(checksum.getValue());
   }
 }
