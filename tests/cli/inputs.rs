@@ -120,6 +120,24 @@ fn an_invalid_input_is_a_case_with_an_error_beside_the_others() {
     assert_eq!(json["runs"][0]["digest"], digest(&stdout(&run("run mine.ron"))));
     for command in
         ["run mine.ron misspelt.ron --junit misspelt.ron", "fuzz misspelt.ron --junit misspelt.ron"]
+#[test]
+fn no_regression_is_skipped_for_its_implementation() {
+    let failing = |cluster: &str| {
+        format!(
+            r#"(format: 1, name: "hasty", duration: "1s", cluster: ({cluster}),
+                expect: [LeaderWithin(bound: "1ms", after: Start)])"#
+        )
+    };
+    for (cluster, hunted, code) in [
+        ("voters: 3, implementation: RaftRs", "Squall", 3),
+        ("voters: 3", "RaftRs", 3),
+        ("voters: 3, raft: (max_learners: 2)", "RaftRs", 2),
+    ] {
+        let folder = folder_with(&[("scenarios/regressions/hasty.ron", &failing(cluster))]);
+        exits(&squall_in(folder.path(), &format!("fuzz quick --seeds 0..1 --implementation {hunted}")), code);
+    }
+}
+
     {
         exits(&run(command), 2);
         assert_eq!(fs::read_to_string(folder.path().join("misspelt.ron")).expect("kept"), MISSPELT);

@@ -368,22 +368,6 @@ fn a_study_can_be_made_of_another_implementation() {
     assert!(stderr(&output).contains(says), "{}", stderr(&output));
 }
 
-/// Earlier findings with Squall's Raft don't apply to another implementation.
-#[test]
-fn only_findings_of_the_same_implementation_are_run_again() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let hunt = ["fuzz", "quick", "--seeds", "0..1", "--json", "--out", folder.path().to_str().expect("text")];
-    let output = squall([&hunt[..], &["--implementation", "RaftRs"]].concat());
-    exits(&output, 0);
-    assert_eq!(parsed(&output)["regressions"], serde_json::json!([]));
-    let told = stderr(&output);
-    assert!(told.contains(" scenarios in scenarios/regressions of other implementations not run"), "{told}");
-    let output = squall([&hunt[..], &["--quiet"]].concat());
-    exits(&output, 0);
-    assert!(!parsed(&output)["regressions"].as_array().expect("a list").is_empty());
-    assert!(!stderr(&output).contains("not run"), "{}", stderr(&output));
-}
-
 #[test]
 fn to_name_what_runs_anyway_makes_no_other_shards() {
     let folder = tempfile::tempdir().expect("a folder");

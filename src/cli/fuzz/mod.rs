@@ -25,7 +25,7 @@ use crate::system::files;
 use crate::system::files::create_folder;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
-use squall_core::plan::{Implementation, Profile};
+use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::RowId;
 use squall_fuzzer::fuzz::{SERIES, Strategy};
@@ -163,7 +163,7 @@ With a scenario, its cluster, network and clients stay, its faults are replaced,
 The answer is a table of failure modes, and a plan: the changes to your file that proved to help.
 
 With a profile, the smallest run of each distinct failure is saved as a finding. \
-The scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails makes the command fail. \
+The scenarios in your folder scenarios/regressions are run first, each finding with its own implementation. One that fails makes the command fail. \
 One that passes with a digest other than that in its `found` field is reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6, unless a run failed or the verdict is vacuous. \
@@ -388,8 +388,8 @@ fn note_on_timers(note: &str, campaign: &Campaign) -> String {
     format!("note: {}", wrap(&format!("{note}{other}"), 74).replace('\n', "\n      "))
 }
 
-/// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid
-/// ones don't stop the hunt.
+/// The regression scenarios, if there is a folder of them. Those without an implementation of their own get
+/// this one. With a JUnit file invalid ones don't stop the hunt.
 pub(super) fn regressions(
     implementation: Implementation,
     junit: Option<&Path>,
@@ -404,12 +404,14 @@ pub(super) fn regressions(
         }
     };
     let mut inputs = Scenario::read_all(&files, None, junit.is_some(), output)?;
-    let regressions = &mut inputs.scenarios;
-    let all = regressions.len();
-    regressions.retain(|it| it.plan.cluster.implementation == implementation);
-    if regressions.len() < all {
-        let others = counted((all - regressions.len()) as u64, "scenario");
-        output.diagnose(&format!("{others} in {REGRESSIONS} of other implementations not run"));
+
+    // A finding belongs to the implementation that had it. A file written by hand need not name one.
+    let names_none =
+        |plan: &Plan| plan.found.is_none() && plan.cluster.implementation == Implementation::Squall;
+    for scenario in &mut inputs.scenarios {
+        if implementation != Implementation::Squall && names_none(&scenario.plan) {
+            *scenario = Scenario::read(&scenario.path, Some(implementation), output)?;
+        }
     }
     Ok(inputs)
 }
