@@ -7,7 +7,6 @@ use std::process::{Command, Output, Stdio};
 
 const MINE: &str = r#"(format: 1, name: "mine", duration: "1s", cluster: (voters: 3))"#;
 const MISSPELT: &str = r#"(format: 1, name: "misspelt", duratio: "3s")"#;
-const NOTE: &str = "note: no folder `scenarios` is here; using the one that comes with Squall\n";
 
 fn squall_in(folder: &Path, command: &str) -> Output {
     let mut squall = Command::new(env!("CARGO_BIN_EXE_squall"));
@@ -32,44 +31,28 @@ fn folder_with(files: &[(&str, &str)]) -> tempfile::TempDir {
 }
 
 #[test]
-#[ignore = "slow"]
-fn paths_into_the_built_in_folder_work_as_in_the_clone() {
+fn a_path_never_stands_for_a_built_in_file() {
     let empty = folder_with(&[]);
-    for command in [
-        "run scenarios/leader-crash.ron --seed 7",
-        "run ./scenarios/regressions/vote-*.ron --quiet",
-        "run scenarios/*/by-log.ron --quiet",
-        "check scenarios/**/*.ron",
-        "check scenarios/*.ron",
-        "explain scenarios/bugs/vote-not-persisted.ron",
-        "resolve scenarios/profiles/quick.ron --seed 7",
-    ] {
-        let (outside, inside) = (squall_in(empty.path(), command), squall(command.split(' ')));
-        assert_eq!(
-            (outside.status.code(), stdout(&outside)),
-            (inside.status.code(), stdout(&inside)),
-            "{command}"
-        );
-        assert_ne!(outside.status.code(), Some(2), "{command}");
-        assert_eq!(stderr(&outside).matches(NOTE).count(), 1, "{command}");
-        assert!(!stderr(&inside).contains(NOTE), "{command}");
-    }
-    for (command, code, says) in [
-        ("fuzz scenarios/profiles/quick.ron --seeds 0..1", 0, "profile quick"),
-        ("study scenarios/studies/lan-crash.ron --seeds 0..1", 0, "written: "),
-        ("list scenarios/regressions/local-read.ron", 0, ""),
-        ("run scenarios/regressions", 2, "write 'scenarios/regressions/**/*.ron'"),
-        ("run scenarios/nothing/*.ron", 2, "no file matches"),
-        ("run scenarios/lib.rs", 2, "no such file"),
+    for (command, says) in [
+        ("run scenarios/leader-crash.ron", "help: `leader-crash` comes with Squall"),
+        ("run scenarios/leader-crash", "no such file"),
+        ("run ./scenarios/regressions/*.ron", "no file matches"),
+        ("run scenarios/*.ron", "no file matches"),
+        ("run partial/*.ron", "no file matches"),
+        ("run **/*", "no file matches"),
+        ("check scenarios/**/*.ron", "no file matches"),
+        ("fuzz scenarios/profiles/quick.ron", "no such file"),
+        ("study scenarios/studies/lan-crash.ron", "no such file"),
     ] {
         let output = squall_in(empty.path(), command);
-        exits(&output, code);
+        exits(&output, 2);
         assert!(stderr(&output).contains(says), "{command}: {}", stderr(&output));
     }
+    assert!(stdout(&squall_in(empty.path(), "check reads/by-l*")).starts_with("reads/by-l"));
 }
 
 #[test]
-fn a_folder_of_scenarios_hides_the_built_in_one() {
+fn a_path_means_the_users_file_and_a_name_the_built_in_one() {
     let own = folder_with(&[("scenarios/cold-start.ron", MINE)]);
     let run = |command| squall_in(own.path(), command);
     assert_eq!(stdout(&run("check scenarios/**/*.ron")), "scenarios/cold-start.ron: ok\n");
@@ -80,7 +63,7 @@ fn a_folder_of_scenarios_hides_the_built_in_one() {
     for (command, says) in [
         ("run scenarios/leader-crash.ron", "help: `leader-crash` comes with Squall"),
         ("run scenarios/leader-crash", "no such file"),
-        ("run scenarios/regressions/local-read.ron", "no such file\nhelp: "),
+        ("run scenarios/regressions/local-read.ron", "no such file"),
         ("run scenarios/regressions/*.ron", "no file matches"),
     ] {
         let output = run(command);
@@ -120,6 +103,23 @@ fn an_invalid_input_is_a_case_with_an_error_beside_the_others() {
     assert_eq!(json["runs"][0]["digest"], digest(&stdout(&run("run mine.ron"))));
     for command in
         ["run mine.ron misspelt.ron --junit misspelt.ron", "fuzz misspelt.ron --junit misspelt.ron"]
+    {
+        exits(&run(command), 2);
+        assert_eq!(fs::read_to_string(folder.path().join("misspelt.ron")).expect("kept"), MISSPELT);
+    }
+}
+
+#[test]
+fn an_invalid_regression_is_a_case_beside_those_of_the_hunt() {
+    let folder = folder_with(&[("scenarios/regressions/misspelt.ron", MISSPELT)]);
+    exits(&squall_in(folder.path(), "fuzz quick --seeds 0..2 --junit j.xml"), 2);
+    let cases = fs::read_to_string(folder.path().join("j.xml")).expect("cases");
+    assert!(
+        cases.contains(r#"tests="2" skipped="0" errors="1""#) && cases.contains("2 of seeds 0..2"),
+        "{cases}"
+    );
+}
+
 #[test]
 fn no_regression_is_skipped_for_its_implementation() {
     let failing = |cluster: &str| {
@@ -136,23 +136,6 @@ fn no_regression_is_skipped_for_its_implementation() {
         let folder = folder_with(&[("scenarios/regressions/hasty.ron", &failing(cluster))]);
         exits(&squall_in(folder.path(), &format!("fuzz quick --seeds 0..1 --implementation {hunted}")), code);
     }
-}
-
-    {
-        exits(&run(command), 2);
-        assert_eq!(fs::read_to_string(folder.path().join("misspelt.ron")).expect("kept"), MISSPELT);
-    }
-}
-
-#[test]
-fn an_invalid_regression_is_a_case_beside_those_of_the_hunt() {
-    let folder = folder_with(&[("scenarios/regressions/misspelt.ron", MISSPELT)]);
-    exits(&squall_in(folder.path(), "fuzz quick --seeds 0..2 --junit j.xml"), 2);
-    let cases = fs::read_to_string(folder.path().join("j.xml")).expect("cases");
-    assert!(
-        cases.contains(r#"tests="2" skipped="0" errors="1""#) && cases.contains("2 of seeds 0..2"),
-        "{cases}"
-    );
 }
 
 #[test]
