@@ -214,7 +214,7 @@ pub(super) fn adapt(
     let origin = format!("from the recipe {}", recipe.name);
 
     // The recipe's faults name nodes and wait for snapshots, so its voters and options prevail.
-    warn_of_recipe(recipe, usual, &layout, settings);
+    warn_of_recipe(recipe, &layout, settings);
     let mut raft = raft_fields(system, servers, usual);
     for option in recipe.options() {
         raft.retain(|field| field.text.split(':').next() != option.split(':').next());
@@ -242,7 +242,7 @@ pub(super) fn adapt(
 }
 
 /// Warns of all in which a recipe does not fit the cluster.
-fn warn_of_recipe(recipe: Recipe, usual: &Server, layout: &Layout, settings: &mut Settings) {
+fn warn_of_recipe(recipe: Recipe, layout: &Layout, settings: &mut Settings) {
     let voters = &layout.voters;
     if voters.value != recipe.voters() && voters.origin != ASSUMED {
         settings.warn(format!(
@@ -255,13 +255,6 @@ fn warn_of_recipe(recipe: Recipe, usual: &Server, layout: &Layout, settings: &mu
         settings.warn(
             "the recipe has its own nodes and network, so your zones and non-voting servers are left out. To \
              keep them, import without --recipe"
-                .into(),
-        );
-    }
-    if usual.without_fsync.is_some() && recipe.has_disk_faults() {
-        settings.warn(
-            "the recipe's disk faults delay every write, but without fsync etcd seldom waits for its disk. So \
-             the run shows more harm than your cluster would suffer"
                 .into(),
         );
     }

@@ -104,8 +104,16 @@ pub(crate) fn scenario(
     unused.doubt_defaults(&mut servers, &mut layout);
     written_as.splice(..0, settings.unsimulated.iter().map(|name| spelling::not_simulated(name)));
 
+    let lacks_fsync = servers.iter().any(|(_, server)| server.without_fsync.is_some());
+
     // Squall has limits of its own, which show when the scenario is read back.
     let text = match recipe {
+        Some(recipe) if recipe.has_disk_faults() && lacks_fsync => {
+            return Err(settings.mistake(
+                format!("the recipe {} delays flushes, but your servers make none", recipe.name),
+                "turn fsync on, or choose another recipe",
+            ));
+        }
         Some(recipe) => draft::adapt(recipe, system, &servers, layout, &written_as, &mut settings),
         None => draft::write(system, &servers, &layout, &written_as, &mut settings),
     };

@@ -71,13 +71,22 @@ fn a_recipe_says_where_it_differs_from_the_cluster() {
     assert!(stdout(&output).contains(r#"Uniform("20ms", "80ms")"#), "disks get no slower");
 
     let output = squall(["from", "--recipe", "slow-disk", "--", "etcd", "--unsafe-no-fsync"]);
-    assert!(stdout(&output).contains("LoseFlush(All)"), "{}", stderr(&output));
-    assert!(stdout(&output).contains("# not simulated: slow disks without fsync"), "{}", stdout(&output));
-    assert!(stderr(&output).contains("the recipe's disk faults delay every write"), "{}", stderr(&output));
+    exits(&output, 2);
+    assert!(stderr(&output).contains("your servers make none"), "{}", stderr(&output));
     assert_eq!(
         stderr(&squall(["from", "--recipe", "rolling-upgrade", "--", "etcd", "--unsafe-no-fsync"])),
         ""
     );
+}
+
+#[test]
+fn a_cluster_without_fsync_is_not_accused_of_waiting_for_its_disks() {
+    let (_folder, file) = super::written(stdout(&squall(["from", "--", "etcd", "--unsafe-no-fsync"])));
+    for row in ["leader-disk-stall", "leader-slow-disk", "all-slow-disks"] {
+        let output = squall(["fuzz", &file, "--only", row]);
+        exits(&output, 2);
+        assert!(stderr(&output).contains("which needs fsync"), "{}", stderr(&output));
+    }
 }
 
 #[test]

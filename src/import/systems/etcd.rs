@@ -23,8 +23,8 @@ const FEWEST_USUAL_VOTERS: u64 = 3;
 
 /// By `sync` and `cut` in `server/storage/wal/wal.go`, and `server/etcdserver/api/snap`.
 const WITHOUT_FSYNC: &str = "Without fsync etcd waits for its disk only for snapshots, for each new file of its \
-    log, and when the kernel holds writes back. In the scenario a slow or stalled disk delays every write, so it \
-    does more harm than in your cluster.";
+    log, and when the kernel holds writes back. `SlowDisk` and `DiskStall` delay every write, so they don't \
+    fit your cluster.";
 
 /// Keys that mark a text as etcd's own configuration file.
 const KEYS_OF_OWN_FILE: [&str; 7] = [
@@ -199,7 +199,6 @@ fn take_options(settings: &mut Settings, server: &mut Server) -> Result<(), Mist
     if no_fsync.value {
         server.without_fsync = Some(no_fsync.origin);
         server.differences.push(WITHOUT_FSYNC);
-        settings.note_unsimulated("slow disks without fsync");
     }
     Ok(())
 }

@@ -5,6 +5,7 @@
 
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, End, Fault, Plan, Shape, Start, Target};
+use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 
 /// Whether a fault of this plan holds for fixed nodes, from before its clients start until its end.
@@ -41,6 +42,12 @@ pub(crate) fn standing_faults(plan: &Plan) -> Vec<Fault> {
 /// The actions of the standing faults, in a scenario or in a drawn run.
 pub(crate) fn standing_actions(plan: &Plan) -> impl Iterator<Item = &Action> {
     plan.faults.iter().filter(|fault| is_standing(fault, plan)).map(|fault| &fault.action)
+}
+
+/// Whether no node calls fsync: flushes take no time, and make nothing durable.
+pub(crate) fn is_without_fsync(plan: &Plan) -> bool {
+    plan.cluster.flush == Distribution::Constant(Duration::ZERO)
+        && standing_actions(plan).any(|action| *action == Action::LoseFlush(Target::All))
 }
 
 /// The nodes that a standing fault keeps from running, or from reaching any other.

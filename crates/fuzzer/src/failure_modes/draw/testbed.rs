@@ -6,7 +6,7 @@ use crate::failure_modes::cluster::catch_up::LONGEST_TRANSFER;
 use crate::failure_modes::cluster::goal::Goal;
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::cluster::share_periods::SharePeriods;
-use crate::failure_modes::cluster::standing_faults::{absent_nodes, standing_faults};
+use crate::failure_modes::cluster::standing_faults::{absent_nodes, is_without_fsync, standing_faults};
 use crate::failure_modes::modes::layout::Layout;
 use crate::failure_modes::modes::list::{CRITICAL_NODE, CRITICAL_SITE, MODES};
 use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
@@ -302,6 +302,15 @@ impl Testbed {
         {
             return Some("`cluster.host.cost_per_frame`".into());
         }
+
+        // These faults delay every write, but a server without fsync seldom waits for its disk.
+        let delays_writes =
+            |action: &Action| matches!(action, Action::DiskStall(_) | Action::SlowDisk { .. });
+        if is_without_fsync(&self.plan) && run.drawn_faults().iter().any(|fault| delays_writes(&fault.action))
+        {
+            return Some("fsync".into());
+        }
+
         let feature = adapters::unexpressed(&Plan { faults: run.plan.faults, ..self.plan.clone() })
             .into_iter()
             .next()?;
