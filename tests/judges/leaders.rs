@@ -98,6 +98,26 @@ fn a_leader_that_waits_for_its_disk_fulfils_no_expectation() {
     );
 }
 
+#[test]
+fn a_leader_that_no_quorum_follows_fulfils_no_expectation() {
+    for (loss, verdict) in [
+        ("do: Lose(links: All, rate: 0.999)", Judgement::Failed),
+        (r#"for: "2s", do: Lose(links: All, rate: 0.999)"#, Judgement::Failed),
+        (r#"for: "300ms", do: Lose(links: All, rate: 0.999)"#, Judgement::Held),
+        ("do: Lose(links: All, rate: 0.1)", Judgement::Held),
+        ("do: Lose(links: Leader, rate: 0.999)", Judgement::Held),
+    ] {
+        let text = format!(
+            r#"(format: 1, name: "test", duration: "5s", cluster: (voters: 3, first_leader: 1),
+                faults: [(id: "loss", at: "1s", {loss})],
+                expect: [LeaderWithin(bound: "1s", after: Fault("loss"))])"#
+        );
+        let expected = report(&plan(&text), 1).expectations.remove(0);
+        assert_eq!(expected.verdict, verdict, "{loss}: {}", expected.why);
+        assert_eq!(expected.why.ends_with("no quorum followed n1"), verdict == Judgement::Failed, "{loss}");
+    }
+}
+
 /// Requests that piled up are taken at the instant at which the process goes on.
 #[test]
 fn what_a_leader_takes_as_it_comes_back_is_the_first_that_it_recovers_by() {

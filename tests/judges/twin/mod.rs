@@ -25,7 +25,7 @@ use squall::report::{ExtendedReport, Judgement, Judges, Outcome, Report};
 use squall::rng::{Rate, Stream, below};
 use squall::time::{Duration, Time};
 use squall::trace::{Body, FaultSource, Observer, Record};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -44,11 +44,32 @@ pub struct Twin<'a> {
     /// The minimum election timeout. A healthy cluster answers within it.
     patience: Duration,
     moments: Vec<Led>,
+    /// From when on a quorum followed a leader, and from when on none did.
+    followed: Vec<(Time, bool)>,
     turns: Vec<Turn>,
     operations: Vec<Asked>,
     history: History<'a>,
     requests: Requests,
     commands: Vec<Command>,
+}
+
+/// Whether there is an effective leader outside the periods of a record of elections, at each time at which
+/// that may change.
+fn followed(moments: &[Led], record: &serde_json::Value, end: Time) -> Vec<(Time, bool)> {
+    let lists = ["failovers", "interruptions"].map(|key| record[key].as_array().expect("a list"));
+    let period = |period: &serde_json::Value| {
+        let [from, length] = ["from_ns", "length_ns"].map(|key| period[key].as_u64().expect("a number"));
+        Time::from_nanos(from)..Time::from_nanos(from + length)
+    };
+    let periods: Vec<_> = lists.into_iter().flatten().map(period).collect();
+
+    let edges = periods.iter().flat_map(|period| [period.start, period.end]).filter(|at| *at < end);
+    let times: BTreeSet<Time> = moments.iter().map(|moment| moment.at).chain(edges).collect();
+    let is_followed = |at: Time| {
+        let is_led = moments.iter().rfind(|moment| moment.at <= at).is_some_and(|it| it.leader.is_some());
+        is_led && !periods.iter().any(|period| period.contains(&at))
+    };
+    times.into_iter().map(|at| (at, is_followed(at))).collect()
 }
 
 impl<'a> Twin<'a> {
@@ -67,6 +88,7 @@ impl<'a> Twin<'a> {
             applied,
             end,
             patience,
+            followed: followed(&moments, &elections::Trace::new(plan, records, end).record(), end),
             moments,
             turns,
             operations,
@@ -86,8 +108,10 @@ impl<'a> Twin<'a> {
         self.leader_at(from).into_iter().chain(later.filter_map(|moment| moment.leader)).collect()
     }
 
-    fn leader_between(&self, from: Time, to: Time) -> bool {
-        !self.leaders_between(from, to).is_empty()
+    fn is_followed_between(&self, from: Time, to: Time) -> bool {
+        let first = self.followed.iter().rfind(|(at, _)| *at <= from);
+        let later = self.followed.iter().filter(|(at, _)| from < *at && *at <= to);
+        first.into_iter().chain(later).any(|(_, is_followed)| *is_followed)
     }
 
     /// When another leader followed, or the same in a later term.
@@ -134,12 +158,12 @@ impl<'a> Twin<'a> {
         let next_fault = self.notable.iter().filter(is_other_fault).map(|it| it.time).find(|at| *at > from);
         let fault_ends = own.and_then(|place| self.span(Span::Fault(place))).map_or(from, |span| span.1);
 
-        let losses =
-            self.moments.windows(2).filter(|pair| pair[0].leader.is_some() && pair[1].leader.is_none());
-        let mut in_wake = losses
-            .map(|pair| pair[1].at)
-            .filter(|at| from < *at && (*at <= from + bound || *at < fault_ends));
-        in_wake.any(|at| at + bound < next_fault.unwrap_or(self.end) && !self.leader_between(at, at + bound))
+        let losses = self.followed.windows(2).filter(|pair| pair[0].1 && !pair[1].1);
+        let mut in_wake =
+            losses.map(|pair| pair[1].0).filter(|at| from < *at && (*at <= from + bound || *at < fault_ends));
+        in_wake.any(|at| {
+            at + bound < next_fault.unwrap_or(self.end) && !self.is_followed_between(at, at + bound)
+        })
     }
 
     fn judge(&self, expectation: Expectation, report: &Report) -> Judgement {
@@ -154,7 +178,7 @@ impl<'a> Twin<'a> {
         match expectation {
             Expectation::LeaderWithin { bound, after } => {
                 let from = self.moment(after)?;
-                let led = self.leader_between(from, from + bound);
+                let led = self.is_followed_between(from, from + bound);
                 if !led && from + bound > self.end {
                     None
                 } else {

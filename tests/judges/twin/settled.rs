@@ -33,7 +33,7 @@ pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
         before.into_iter().chain(later).any(|(_, applied)| *applied >= index)
     };
 
-    let leads = twin.leader_between(from, from + within);
+    let leads = !twin.leaders_between(from, from + within).is_empty();
     let known = committed(twin, from);
     let agrees = core.iter().all(|node| by(*node, known, from, from + within));
     let reaches =

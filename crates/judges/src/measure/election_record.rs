@@ -3,7 +3,7 @@
 //!
 //! `docs/reference/elections.md` defines its terms, and `failovers` makes it.
 
-use super::elections::Election;
+use super::elections::{Election, Reign};
 use super::faults::FaultSpan;
 use super::rounds::RoundCounts;
 use super::service::{Account, Window};
@@ -138,6 +138,30 @@ impl ElectionRecord {
         parts.retain(|part| part.from < part.to);
         parts.sort_shared_by_key(|part| part.from);
         parts
+    }
+
+    /// The reigns of a run that ended at `end`, without a leader during any election or interruption. A
+    /// slow or lossy leader is still effective then, but no quorum follows it.
+    pub(crate) fn followed(&self, reigns: &[Reign], end: Time) -> Vec<Reign> {
+        let mut periods: Vec<Window> = self.periods().filter(|period| period.from < period.to).collect();
+        periods.sort_shared_by_key(|period| period.from);
+        let is_leaderless = |time: Time| {
+            let begun = &periods[..periods.partition_point(|period| period.from <= time)];
+            begun.last().is_some_and(|period| time < period.to)
+        };
+
+        // The end of the run brings no leader back.
+        let edges = periods.iter().flat_map(|period| [period.from, period.to]).filter(|time| *time < end);
+        let mut changes: Vec<Time> = reigns.iter().map(|reign| reign.from).chain(edges).collect();
+        changes.sort_shared();
+
+        let reign_from = |from| {
+            let leader = Reign::leader_at(from, reigns).filter(|_| !is_leaderless(from));
+            Reign { from, leader, announce: None, recover: None }
+        };
+        let mut followed: Vec<Reign> = changes.into_iter().map(reign_from).collect();
+        followed.dedup_by_key(|reign| reign.leader);
+        followed
     }
 
     /// The elections, and then the interruptions.

@@ -77,6 +77,11 @@ impl Reign {
     pub(crate) fn beginning_at(from: Time, reigns: &[Self]) -> Option<&Self> {
         reigns.get(reigns.binary_search_by_key(&from, |reign| reign.from).ok()?)
     }
+
+    /// The leader that a run's reigns have after all records of this instant.
+    pub(crate) fn leader_at(at: Time, reigns: &[Self]) -> Option<(NodeId, Term)> {
+        reigns[..reigns.partition_point(|reign| reign.from <= at)].last()?.leader
+    }
 }
 
 /// The periods with a leader in a run that ended at `end`.

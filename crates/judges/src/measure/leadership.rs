@@ -3,8 +3,8 @@
 //! **An effective leader has a quorum that can answer.** Only faults with a certain effect count: cuts,
 //! clogs, rates of 1, withholding all of a leader's messages (`blocked_traffic`), pauses, and stalled disks
 //! that block a process. This module has the only definition, based on records. Random loss shows in the
-//! figures on progress; a leader that hears no answers is still heard. Faults that target `Leader` use none
-//! of this: they take the leader of the highest term.
+//! record of elections, as a leader that no quorum follows. Faults that target `Leader` use none of this:
+//! they take the leader of the highest term.
 //!
 //! **An effective leader may be overloaded.** Only its links and its process matter here. The service
 //! required under load follows from the parameters (`liveness_bounds/overload` in `crates/fuzzer`).

@@ -11,8 +11,8 @@ use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Moment, Span};
 use squall_core::time::{Duration, Time};
 
-/// Within `bound` after the moment there is an effective leader. If it is lost in the wake of that moment,
-/// the next one comes within `bound` too.
+/// Within `bound` after the moment there is an effective leader that a quorum follows. If it is lost in the
+/// wake of that moment, the next one comes within `bound` too.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderWithin {
     pub(super) bound: Duration,
@@ -21,6 +21,20 @@ pub(super) struct LeaderWithin {
 
 impl LeaderWithin {
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+        // The report's timeline shows a leader that nobody follows, so the failure has to name it.
+        self.judge_leaders(run).map_err(|miss| match (miss, self.unfollowed_leader(run)) {
+            (Miss::Failed(why), Some(node)) => Miss::Failed(format!("{why}; no quorum followed {node}")),
+            (miss, _) => miss,
+        })
+    }
+
+    /// The effective leader at the beginning of the period that was too long, if there was one.
+    fn unfollowed_leader(&self, run: &Run<'_>) -> Option<NodeId> {
+        let (from, _) = self.shortfall(run)?.period;
+        Reign::leader_at(from, run.reigns).map(|(node, _)| node)
+    }
+
+    fn judge_leaders(&self, run: &Run<'_>) -> Judged {
         let why = self.judge_first_leader(run)?;
         match self.relapse(run) {
             None => Ok(why),
@@ -45,9 +59,9 @@ impl LeaderWithin {
             after < time && (time <= after + self.bound || fault_lasts)
         };
 
-        for (index, reign) in run.reigns.iter().enumerate() {
+        for (index, reign) in run.followed.iter().enumerate() {
             if reign.leader.is_none() && is_in_wake(reign.from) {
-                let to = run.reigns.get(index + 1).map_or(run.end, |next| next.from);
+                let to = run.followed.get(index + 1).map_or(run.end, |next| next.from);
                 if to.min(next_fault).since(reign.from) > self.bound {
                     return Some(Window { from: reign.from, to });
                 }
@@ -61,8 +75,8 @@ impl LeaderWithin {
     fn judge_first_leader(&self, run: &Run<'_>) -> Judged {
         let (bound, end) = (self.bound, run.end);
         let after = run.moments.came(self.after, end)?;
-        let begun = run.reigns.partition_point(|reign| reign.from <= after);
-        let (before, later) = run.reigns.split_at(begun);
+        let begun = run.followed.partition_point(|reign| reign.from <= after);
+        let (before, later) = run.followed.split_at(begun);
         if let Some(&Reign { from, leader: Some((node, term)), .. }) = before.last() {
             return Ok(format!("{node} led term {term} at {}, since {}", rounded(after), rounded(from)));
         }
@@ -99,7 +113,7 @@ impl LeaderWithin {
         }
 
         let after = run.moments.time(self.after)?;
-        let next = run.reigns.iter().find(|reign| reign.from > after && reign.leader.is_some());
+        let next = run.followed.iter().find(|reign| reign.from > after && reign.leader.is_some());
         let to = next.map_or(run.end, |reign| reign.from);
         Some(Shortfall::between(after, to).by(to.since(after).nanos()).lasting(next.is_none()))
     }

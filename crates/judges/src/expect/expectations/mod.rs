@@ -7,7 +7,8 @@
 //!
 //! | expectation | judged by |
 //! |---|---|
-//! | `LeaderWithin`, `LeaderChanges` | the effective leaders, as the elections have them |
+//! | `LeaderWithin` | the effective leaders, while a quorum follows them |
+//! | `LeaderChanges` | the effective leaders, as the elections have them |
 //! | `Progress`, `NoProgress` | requests for commands, and first commits of their entries |
 //! | `Returns`, `Availability`, `Latency`, `Downtime` | the account of service |
 //! | `Settled` | effective leaders, requests, what the core commits and applies, and that account |
@@ -78,6 +79,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
 use squall_core::view::View;
 use states::InState;
+use std::sync::Arc;
 use subject::Subject;
 use transfers::Transfers;
 use unstated_premises::UnstatedPremises;
@@ -173,6 +175,8 @@ pub(crate) struct Expectations {
     is_led: bool,
     /// The minimum election timeout.
     election_timeout: Duration,
+    /// The plan, if `LeaderWithin` needs the record of elections.
+    plan: Option<Arc<Plan>>,
 }
 
 /// The state kept for an expectation.
@@ -208,6 +212,8 @@ struct Run<'a> {
     moments: &'a Moments,
     account: &'a Account<'a>,
     reigns: &'a [Reign],
+    /// The same, but nobody leads while no quorum follows the leader. Only `LeaderWithin` has them.
+    followed: &'a [Reign],
     checks: &'a [Check],
     subject: &'a Subject,
 }
@@ -252,7 +258,15 @@ impl Expectations {
                     )
                 }),
             election_timeout: plan.cluster.raft.election_timeout.0,
+            plan: (plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. })))
+                .then(|| Arc::new(plan.clone())),
         })
+    }
+
+    /// The reigns of leaders that a quorum followed; empty if no expectation needs them.
+    fn followed(&self, reigns: &[Reign], metrics: &Metrics, end: Time) -> Vec<Reign> {
+        let of_plan = |plan: &Plan| metrics.election_record(plan, end).followed(reigns, end);
+        self.plan.as_deref().map(of_plan).unwrap_or_default()
     }
 
     /// The result of each expectation in a run that ended with this `account`, given its measurements and the
@@ -268,8 +282,10 @@ impl Expectations {
         settled.settle();
         let (election_timeout, moments) = (self.election_timeout, &settled.moments);
         let (end, reigns) = (account.end(), &metrics.settled().reigns);
+        let followed = &self.followed(reigns, metrics, end);
         let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
-            let run = Run { end, view, election_timeout, moments, account, reigns, checks, subject };
+            let run =
+                Run { end, view, election_timeout, moments, account, reigns, followed, checks, subject };
             let (verdict, why) = match self.judge(*expectation, watch, &run) {
                 Ok(why) => (Judgement::Held, why),
                 Err(Miss::Failed(why)) => (Judgement::Failed, why),

@@ -188,8 +188,10 @@ impl Expectations {
         settled.settle();
         let (election_timeout, moments) = (self.election_timeout, &settled.moments);
         let (account, reigns) = (&metrics.account(end), &metrics.settled().reigns);
+        let followed = &self.followed(reigns, metrics, end);
         let all = settled.watches.iter().map(|(expectation, _, subject, watch)| {
-            let run = Run { end, view, election_timeout, moments, account, reigns, checks, subject };
+            let run =
+                Run { end, view, election_timeout, moments, account, reigns, followed, checks, subject };
             let has_failed = matches!(self.judge(*expectation, watch, &run), Err(Miss::Failed(_)));
             let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
             let hides_wait = match watch {
