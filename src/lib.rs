@@ -236,7 +236,7 @@ pub mod study {
         CellResult, Figures, Kind, PERCENTILES, Quantity, Results, Samples, csv, html, json, key, key_with,
         markdown, picture, quantities, render,
     };
-    pub use squall_fuzzer::study::{Trial, Watch};
+    pub use squall_fuzzer::study::{Flaw, Trial, Watch};
 }
 
 /// The trace of a run: records with their causes, and the formats for files.

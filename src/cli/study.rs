@@ -5,7 +5,7 @@ use super::inputs::{beside, understand};
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
 use crate::compare::study::folder::{self, Held, NotTaken};
-use crate::compare::study::{Results, Work, csv, html_with, json, markdown_linked, render_with, screen};
+use crate::compare::study::{Results, Work, csv, html, json, markdown_linked, render, screen};
 use crate::fuzz::campaign::Group;
 use crate::render::report_files::FORMS;
 use crate::system::files;
@@ -80,6 +80,7 @@ Examples:
   squall study studies/lan-crash
   squall study mine.ron --seeds 0..100 --form csv
 
+Trials are checked for safety as long as they last, and one that fails gives exit code 1. \
 Finished cells are kept in the results folder. After an interrupt the report covers those; repeat the command to resume. \
 Cells are reused only for the same scenario, seeds, metric and version.";
 
@@ -123,7 +124,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
 
     let base = study.base.as_ref().map_or(String::new(), scenario::write);
     let results = Results { scenario: base, ..Results::new(&study, work.finished()) };
-    print(&results, &study, arguments, wall_ns, output)?;
+    print(&results, arguments, wall_ns, output)?;
     if !results.are_complete() {
         let (finished, of) = (results.cells.len(), results.planned);
         let (folder, again) = (work.folder().display(), arguments.again());
@@ -133,7 +134,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         return Ok(Status::Failed);
     }
 
-    folder::write_all(&results, &study, &out)?;
+    folder::write_all(&results, &out)?;
     if !arguments.quiet {
         let seconds = wall_ns as f64 / 1e9;
         output.diagnose(&format_args!(
@@ -142,7 +143,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
             out.display()
         ));
     }
-    Ok(Status::Held)
+    Ok(results.verdict().into())
 }
 
 /// Reads the study. The path of its scenario is relative to the study's folder.
@@ -165,19 +166,13 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
     Ok(study)
 }
 
-fn print(
-    results: &Results,
-    study: &Study,
-    arguments: &Arguments,
-    wall_ns: u64,
-    output: &Output,
-) -> anyhow::Result<()> {
+fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output) -> anyhow::Result<()> {
     match arguments.printed.form {
-        Form::Text if arguments.full => output.print(render_with(results, Some(study), &output.form())),
-        Form::Text => output.print(screen(results, study, &output.form())),
+        Form::Text if arguments.full => output.print(render(results, &output.form())),
+        Form::Text => output.print(screen(results, &output.form())),
         Form::Csv => output.print(csv(results)),
-        Form::Markdown => output.print(markdown_linked(results, Some(study), None)),
-        Form::Html => output.print(html_with(results, Some(study))),
+        Form::Markdown => output.print(markdown_linked(results, None)),
+        Form::Html => output.print(html(results)),
         Form::Json => {
             answer::give(json(results, Some(&Host { wall_ns })));
             Ok(())

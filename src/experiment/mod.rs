@@ -19,6 +19,7 @@ mod capacity;
 mod change;
 mod comparison;
 mod elections;
+pub(crate) mod guarantees;
 pub(crate) mod metric;
 mod pairs;
 pub(crate) mod ranking;

@@ -28,6 +28,8 @@ pub(crate) struct RunOutcome<'a> {
     /// Whether a safety rule could be neither confirmed nor refuted.
     pub(crate) is_undecided: bool,
     pub(crate) untested: &'a [Untested],
+    /// Whether a fault or a setting waived a safety rule, broken or not.
+    pub(crate) has_waiver: bool,
 }
 
 /// The outcomes of the runs of one scenario, counted.
@@ -39,6 +41,7 @@ pub(crate) struct Outcomes {
     /// Number of runs that broke a safety rule, with or without an excuse.
     pub(crate) unsafe_runs: u64,
     undecided_runs: u64,
+    runs_with_waivers: u64,
     /// Number of runs that passed with a part of the scenario untested.
     pub(crate) untested_runs: u64,
     /// The parts that no run has tested.
@@ -73,6 +76,8 @@ pub(crate) enum Caveat {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SafetyVerdict {
     Held,
+    /// No rule broke, but some were not required.
+    Waived(u64),
     Undecided(u64),
     Violated(u64),
 }
@@ -89,6 +94,7 @@ impl Outcomes {
 
         self.unsafe_runs += u64::from(run.broke_rule);
         self.undecided_runs += u64::from(run.is_undecided);
+        self.runs_with_waivers += u64::from(run.has_waiver);
         is_allowed
     }
 
@@ -131,6 +137,7 @@ impl Outcomes {
 
     pub(crate) fn safety(&self) -> SafetyVerdict {
         match (self.unsafe_runs, self.undecided_runs) {
+            (0, 0) if self.runs_with_waivers > 0 => SafetyVerdict::Waived(self.runs_with_waivers),
             (0, 0) => SafetyVerdict::Held,
             (0, undecided) => SafetyVerdict::Undecided(undecided),
             (broken, _) => SafetyVerdict::Violated(broken),
@@ -376,6 +383,11 @@ mod tests {
         let undecided = RunOutcome { is_undecided: true, ..run(Undecided) };
         for (runs, safety, caveat) in [
             ([(9, run(Pass)), (1, run(Livelock))], SafetyVerdict::Held, None),
+            (
+                [(6, run(Pass)), (4, RunOutcome { has_waiver: true, ..run(Pass) })],
+                SafetyVerdict::Waived(4),
+                None,
+            ),
             ([(8, run(Pass)), (2, undecided)], SafetyVerdict::Undecided(2), None),
             ([(3, breaking_a_rule(Safety)), (7, undecided)], SafetyVerdict::Violated(3), None),
             (

@@ -1,9 +1,40 @@
 //! The answer to "is this variant better?" in words.
 
 use super::page::{BAD, FAINT, Page, TITLE};
+use crate::experiment::guarantees::Guarantee;
 use crate::experiment::ranking::PairRanking;
 use crate::experiment::{Change, Comparison, Ruling, Yardstick};
 use anstyle::Style;
+
+impl Guarantee {
+    /// What a cluster without it does, after a subject in the singular and in the plural.
+    pub(crate) const fn risk(self) -> [&'static str; 2] {
+        match self {
+            Self::CurrentReads => ["may read stale values"; 2],
+            Self::ReadsWithoutClocks => ["may read stale values if a clock drifts or stands still"; 2],
+            Self::AtMostOnce => ["may apply a write twice, as clients retry without `sessions`"; 2],
+            Self::LogCheck => ["may lose acknowledged writes, as votes ignore logs"; 2],
+            Self::Checksums => ["believes corrupted messages", "believe corrupted messages"],
+            Self::Authentication => ["believes forged messages", "believe forged messages"],
+            Self::DurableWrites => ["may lose acknowledged writes"; 2],
+            Self::NoSafetyBug => ["has a bug that breaks safety", "have a bug that breaks safety"],
+        }
+    }
+
+    /// What a cluster with it does.
+    const fn promise(self) -> &'static str {
+        match self {
+            Self::CurrentReads => "keeps reads current",
+            Self::ReadsWithoutClocks => "keeps reads current whatever clocks do",
+            Self::AtMostOnce => "applies no write twice",
+            Self::LogCheck => "elects no node that lacks acknowledged writes",
+            Self::Checksums => "rejects corrupted messages",
+            Self::Authentication => "rejects forged messages",
+            Self::DurableWrites => "puts no acknowledged write at risk",
+            Self::NoSafetyBug => "has no planted bug that breaks safety",
+        }
+    }
+}
 
 impl PairRanking {
     /// The words that stand between the name of the new variant and that of the old one.
@@ -11,6 +42,11 @@ impl PairRanking {
         match self {
             Self::Safer => "is safer than".into(),
             Self::LessSafe => "is less safe than".into(),
+            Self::Keeps(guarantee) => format!("{}, unlike", guarantee.promise()),
+            Self::GivesUp(guarantee) => format!("{}, unlike", guarantee.risk()[0]),
+            Self::Trades { kept, given_up } => {
+                format!("{} but {}, unlike", kept.promise(), given_up.risk()[0])
+            }
             Self::Accepted(system) => format!("has timers that {} accepts, unlike", system.name()),
             Self::Refused(system) => format!("has timers that {} refuses, unlike", system.name()),
             Self::Better => "is better than".into(),

@@ -69,6 +69,52 @@ fn results_do_not_depend_on_the_jobs_and_come_in_all_forms() {
     assert!(stdout(&csv).starts_with("voters,election_timeout,quantity,kind,trials,"), "{}", stdout(&csv));
 }
 
+/// A study of a leader that is cut off, with these values of a field of its cluster.
+fn study_of_a_cut(field: &str, values: &str) -> String {
+    format!(
+        r#"(format: 1, name: "cut", seeds: (0, 10), measure: Availability,
+            grid: [(field: "cluster.{field}", values: [{values}])],
+            scenario: (format: 1, name: "cut", duration: "3s", cluster: (voters: 3, raft: (read: Index)),
+                clients: (count: 3, keys: 1), faults: [(at: "1s", for: "1s", do: Partition(isolate: Leader))]))"#
+    )
+}
+
+#[test]
+fn an_unsafe_cell_is_not_best_and_fails_the_study_unless_its_settings_allow_that() {
+    for (field, values, code, answer) in [
+        ("raft.read", "Log, Local", 0, "Only read=Log is safe. Safety rules broke with read=Local, as the"),
+        ("bug", "TimeoutDrawnOnce, LocalRead", 1, "Only bug=TimeoutDrawnOnce is safe. Safety rules broke"),
+    ] {
+        let (folder, file) = written(&study_of_a_cut(field, values));
+        let out = folder.path().join("out");
+
+        // The second call takes the stored cells.
+        for _ in 0..2 {
+            let output = study(&file, &out, &[]);
+            exits(&output, code);
+            let text = Vec::from_iter(stdout(&output).split_whitespace().map(String::from)).join(" ");
+            assert!(text.contains(answer) && text.contains("such as linearizability with seed"), "{text}");
+        }
+        assert_eq!(parsed(&out)["study"]["cells"][0]["unsafe_trials"], 0);
+    }
+}
+
+#[test]
+fn stored_trials_that_were_not_checked_for_safety_are_made_again() {
+    let (folder, file) = written(&study_of_a_cut("raft.read", "Log, Local"));
+    let out = folder.path().join("out");
+    let first = study(&file, &out, &[]);
+    for cell in cells(&out) {
+        let text = fs::read_to_string(&cell).expect("a file");
+        let (unchecked, _) = text.split_once(r#","flaws""#).expect("its flaws come last");
+        fs::write(cell, format!("{unchecked}}}")).expect("it can be written");
+    }
+
+    let second = study(&file, &out, &[]);
+    assert!(!stderr(&second).contains("reused"), "{}", stderr(&second));
+    assert_eq!(stdout(&second), stdout(&first));
+}
+
 /// Finished cells are reused. Missing or damaged ones are run again, with the same result.
 #[test]
 fn a_study_goes_on_where_it_was() {

@@ -22,9 +22,7 @@ pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
 pub use crate::run::impossible_effects::on_impossible_effect;
 pub use crate::run::judged::{JudgedRun, Run, extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
-#[doc(hidden)]
-pub use crate::run::one::watched_trial;
-pub use crate::run::one::{Look, Options, evidence, excerpt, extend, judge, look, simulate, trial, watch};
+pub use crate::run::one::{Look, Options, evidence, excerpt, extend, judge, look, simulate, watch};
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;
 pub use crate::run::progress::Progress;
@@ -35,6 +33,9 @@ pub use crate::run::shrunk;
 pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, open_text, read_text};
 #[doc(hidden)]
 pub use crate::run::text_files::{MARK, error, open, read_limited};
+pub use crate::run::trial::trial;
+#[doc(hidden)]
+pub use crate::run::trial::{judged_trial, watched_trial};
 #[doc(hidden)]
 pub use crate::run::unjudged::Unjudged;
 pub use crate::run::unreachable_coverage::out_of_reach;

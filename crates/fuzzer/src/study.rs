@@ -1,15 +1,16 @@
 //! One trial of a study.
 //!
-//! A trial is not judged: no checker runs, and it ends as soon as the values are known. All cells use the
-//! same seeds, and results are taken in order, so nothing depends on the number of threads.
+//! A trial ends as soon as its values are known. All cells use the same seeds, and results are taken in order,
+//! so nothing depends on the number of threads.
 
+use serde::{Deserialize, Serialize};
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Measure, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
 use squall_judges::report::{
-    Announced, ComparableService, Metrics, RoundCounts, RoundResult, Rounds, Succession,
+    Announced, ComparableService, Metrics, RoundCounts, RoundResult, Rounds, RunVerdict, Succession,
 };
 
 /// Shares are in parts of this.
@@ -24,6 +25,15 @@ pub struct Trial {
     pub panicked: bool,
 }
 
+/// What speaks against the safety of a trial.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Flaw {
+    /// The verdict on its safety. It is a pass if the scenario waives or expects the broken rule.
+    pub verdict: RunVerdict,
+    /// The first rule that broke; none if a rule was only undecided.
+    pub broken_rule: Option<String>,
+}
+
 /// Observes a trial.
 #[derive(Clone, Debug)]
 pub struct Watch {
@@ -36,7 +46,7 @@ pub struct Watch {
 enum Measurement {
     FirstLeader(FirstLeader),
     Election(Box<ElectionAfterFault>),
-    Availability { plan: Box<Plan>, metrics: Box<Metrics>, late_after: Option<Duration> },
+    Availability { plan: Box<Plan>, metrics: Box<Metrics> },
 }
 
 impl Watch {
@@ -58,22 +68,11 @@ impl Watch {
                 announced: None,
                 resumed: None,
             })),
-            Measure::Availability => Measurement::Availability {
-                plan: Box::new(plan.clone()),
-                metrics: Box::new(metrics()),
-                late_after: None,
-            },
+            Measure::Availability => {
+                Measurement::Availability { plan: Box::new(plan.clone()), metrics: Box::new(metrics()) }
+            }
         };
         Self { measurement, is_done: false, panicked: false }
-    }
-
-    /// Makes operations late after this time, so that the outages of different cells can be compared.
-    #[doc(hidden)]
-    pub fn late_after(mut self, threshold: Option<Duration>) -> Self {
-        if let Measurement::Availability { late_after, .. } = &mut self.measurement {
-            *late_after = threshold;
-        }
-        self
     }
 
     /// The threshold for late operations that suits this trial; none unless it measures availability.
@@ -88,9 +87,7 @@ impl Watch {
         let values = match &self.measurement {
             Measurement::FirstLeader(first) => first.values(self.is_done),
             Measurement::Election(election) => election.values(self.is_done, end),
-            Measurement::Availability { plan, metrics, late_after } => {
-                availability(plan, metrics, *late_after, end)
-            }
+            Measurement::Availability { plan, metrics } => availability(plan, metrics, None, end),
         };
         Trial { values, panicked: self.panicked }
     }
@@ -294,7 +291,12 @@ fn values_of_rounds(rounds: RoundCounts, is_finished: bool) -> [Option<u64>; 4] 
 }
 
 /// The values for the availability over a run. As in any comparison, the cold start counts apart.
-fn availability(plan: &Plan, metrics: &Metrics, late_after: Option<Duration>, end: Time) -> Vec<Option<u64>> {
+pub(crate) fn availability(
+    plan: &Plan,
+    metrics: &Metrics,
+    late_after: Option<Duration>,
+    end: Time,
+) -> Vec<Option<u64>> {
     let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
     let faults = metrics.faults();
     let start = record.start_of_comparison(&account, &faults);

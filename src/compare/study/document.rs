@@ -2,13 +2,12 @@
 
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Figures, PERCENTILES, Results};
-use super::summary::opening;
+use super::summary::{opening, summary};
 use crate::render::json::versioned;
 use crate::render::markdown::{blocks, literal, prose, table_with};
 use crate::render::page::capitalised;
 use crate::render::times::short_mean;
 use serde::Serialize;
-use squall_core::plan::Study;
 use squall_core::statistics::Missing;
 use squall_judges::report::Host;
 use squall_judges::report::format::{count, counted, percent};
@@ -18,13 +17,15 @@ use squall_judges::report::format::{count, counted, percent};
 pub fn json(results: &Results, host: Option<&Host>) -> String {
     #[derive(Serialize)]
     struct Document<'a> {
+        conclusion: Vec<String>,
         study: &'a Results,
         percentiles: Vec<&'static str>,
         #[serde(skip_serializing_if = "Option::is_none")]
         host: Option<&'a Host>,
     }
     let percentiles = PERCENTILES.map(|(name, _)| name).to_vec();
-    let text = versioned(&Document { study: results, percentiles, host });
+    let text =
+        versioned(&Document { conclusion: summary(results).sentences, study: results, percentiles, host });
     format!("{},\n  \"each\": {}\n}}\n", text.trim_end_matches("\n}"), each(results))
 }
 
@@ -45,7 +46,9 @@ pub fn csv(results: &Results) -> String {
     let columns = ["quantity", "kind", "trials", "unfinished", "n", "mean", "low", "high"];
     head.extend(columns.map(str::to_string));
     head.extend(PERCENTILES.iter().map(|(name, _)| (*name).to_string()));
-    head.extend(["max", "unit", "mean_at_least", "no_interval", "p50_low", "p50_high"].map(str::to_string));
+    head.extend(
+        ["max", "unit", "mean_at_least", "no_interval", "p50_low", "p50_high", "unsafe"].map(str::to_string),
+    );
     let mut lines = vec![head];
     for cell in &results.cells {
         for figures in &cell.figures {
@@ -62,6 +65,7 @@ pub fn csv(results: &Results) -> String {
             let why = figures.no_interval.map_or("", Missing::text);
             line.extend([unit.to_string(), float(figures.mean_at_least), why.to_string()]);
             line.extend([figures.p50_low, figures.p50_high].map(float));
+            line.push(cell.unsafe_trials.map_or(String::new(), |trials| trials.to_string()));
             lines.push(line);
         }
     }
@@ -93,17 +97,17 @@ fn quoted(text: &str) -> String {
 
 /// The results as Markdown: a table for each quantity.
 pub fn markdown(results: &Results) -> String {
-    markdown_linked(results, None, None)
+    markdown_linked(results, None)
 }
 
-/// The same, with what only the study tells about its cells, and with the picture at this URL.
-pub(crate) fn markdown_linked(results: &Results, study: Option<&Study>, picture: Option<&str>) -> String {
+/// The same, with the picture at this URL.
+pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> String {
     let mut text = format!("# {}\n", literal(&results.name));
     if !results.about.is_empty() {
         text += &format!("\n{}\n", prose(&results.about));
     }
     text += &format!("\n{} in each cell.\n", counted(results.trials, "trial"));
-    text += &format!("\n{}\n", blocks(&opening(results, study)).trim_end());
+    text += &format!("\n{}\n", blocks(&opening(results)).trim_end());
     if let Some(url) = picture {
         text += &format!("\n![Distribution of the first time below]({url})\n");
     }

@@ -9,7 +9,7 @@
 //! **A report is written in all its forms or in none**: they are written to temporary files first, then moved
 //! into place together.
 
-use super::{Results, csv, html_with, json, markdown_linked, picture, render_with};
+use super::{Results, csv, html, json, markdown_linked, picture, render};
 use crate::render::json::indented;
 use crate::render::page::FILED;
 use crate::system::files::{create_folder, together, write_file};
@@ -141,13 +141,13 @@ fn put_aside(out: &Path, version: &str) -> anyhow::Result<String> {
 }
 
 /// Writes the results in all forms. They don't depend on the machine.
-pub(crate) fn write_all(results: &Results, study: &Study, folder: &Path) -> anyhow::Result<()> {
+pub(crate) fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> {
     let picture = picture(results);
     let mut forms = vec![
-        ("txt", render_with(results, Some(study), &FILED)),
+        ("txt", render(results, &FILED)),
         ("csv", csv(results)),
-        ("md", markdown_linked(results, Some(study), picture.as_ref().map(|_| "results.svg"))),
-        ("html", html_with(results, Some(study))),
+        ("md", markdown_linked(results, picture.as_ref().map(|_| "results.svg"))),
+        ("html", html(results)),
         ("json", json(results, None)),
     ];
     let has_picture = picture.is_some();

@@ -8,7 +8,6 @@ use super::text::{notes, size, table};
 use crate::render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
 use crate::render::times::short_ns;
 use maud::{Markup, html};
-use squall_core::plan::Study;
 use squall_judges::report::format::{count, counted};
 
 /// Number of charts for a quantity, and how many are visible without a click.
@@ -20,16 +19,11 @@ const ROWS: usize = 500;
 
 /// The results as a self-contained HTML page.
 pub fn html(results: &Results) -> String {
-    html_with(results, None)
-}
-
-/// The same, with what only the study tells about its cells.
-pub(crate) fn html_with(results: &Results, study: Option<&Study>) -> String {
     let body = html! {
         h1 { (results.name) }
         p { (size(results)) "." }
         @if !results.about.is_empty() { p { (code(&results.about)) } }
-        (html::blocks(&opening(results, study)))
+        (html::blocks(&opening(results)))
         @for note in notes(results) { p.faint { (code(&note)) } }
         @for (place, quantity) in results.quantities() { (section(results, (place, quantity))) }
     };
@@ -161,8 +155,10 @@ mod tests {
     use super::super::quantity::quantities;
     use super::super::results::Figures;
     use super::*;
+    use crate::experiment::ranking::{Checked, Setup};
     use crate::render::tests::pages::{is_well_formed, stands_alone};
     use squall_core::plan::Measure;
+    use std::collections::BTreeMap;
 
     /// Results of a grid with these numbers of values on its axes.
     fn results(sizes: &[usize], trials: u64, name: &str) -> Results {
@@ -180,6 +176,10 @@ mod tests {
             let place = |axis: usize| nth / sizes[axis + 1..].iter().product::<usize>() % sizes[axis];
             let all = quantities(Measure::FirstLeader);
             CellResult {
+                unsafe_trials: None,
+                flaws: BTreeMap::new(),
+                checked: Checked::Never,
+                setup: Setup::default(),
                 values: (0..sizes.len()).map(|axis| format!("{name}{}", place(axis))).collect(),
                 trials,
                 unfinished: trials / 5,

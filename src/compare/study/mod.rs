@@ -17,12 +17,11 @@ mod work;
 
 pub use document::{csv, json, markdown};
 pub(crate) use document::{markdown_linked, shown};
-pub(crate) use html::html_with;
 pub use html::{html, picture};
 pub(crate) use quantity::FAILOVER;
 pub use quantity::{Kind, Quantity, quantities};
 pub use results::{CellResult, Figures, PERCENTILES, Results};
 pub use samples::{Samples, key, key_with};
 pub use text::render;
-pub(crate) use text::{render_with, screen};
+pub(crate) use text::screen;
 pub(crate) use work::Work;

@@ -10,12 +10,15 @@
 
 use super::quantity::{FAILOVER, Kind, Quantity, TOTAL, quantities};
 use super::samples::Samples;
+use crate::experiment::ranking::{Checked, Setup};
 use serde::{Serialize, Serializer};
-use squall_core::plan::{Cell, Implementation, Study};
+use squall_core::plan::{Cell, Implementation, Measure, Study};
 use squall_core::statistics::{
     FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95, has_percentile, mean, nearest_rank,
 };
-use squall_judges::report::parameters;
+use squall_fuzzer::study::Flaw;
+use squall_judges::report::{RunVerdict, parameters};
+use std::collections::BTreeMap;
 
 /// The percentiles in reports, in tenths of a percent.
 pub const PERCENTILES: [(&str, u64); 5] =
@@ -65,11 +68,21 @@ pub struct CellResult {
     pub unfinished: u64,
     /// Number of trials in which the software under test panicked before that.
     pub panicked: u64,
+    /// Number of trials that broke a safety rule before they ended, even one that the scenario waives; none
+    /// if that was not checked.
+    pub unsafe_trials: Option<u64>,
     /// The figures of each quantity.
     pub figures: Vec<Figures>,
     /// The values of the first trials, for each quantity, as many as fit into a report.
     #[serde(skip)]
     pub each: Vec<Vec<Option<u64>>>,
+    /// The flaws, by the number of their trial.
+    #[serde(skip)]
+    pub(super) flaws: BTreeMap<u64, Flaw>,
+    #[serde(skip)]
+    pub(super) checked: Checked,
+    #[serde(skip)]
+    pub(super) setup: Setup,
 }
 
 /// The figures of a quantity.
@@ -147,6 +160,12 @@ impl Results {
         self.cells.len() as u64 == self.planned
     }
 
+    /// The gravest verdict on the safety of a trial.
+    pub(crate) fn verdict(&self) -> RunVerdict {
+        let flaws = self.cells.iter().flat_map(|cell| cell.flaws.values());
+        flaws.map(|flaw| flaw.verdict).max().unwrap_or_default()
+    }
+
     /// Whether any trial is unfinished.
     pub fn some_are_unfinished(&self) -> bool {
         self.cells.iter().any(|cell| cell.unfinished > 0)
@@ -185,11 +204,23 @@ impl CellResult {
             .map(|(quantity, column)| Figures::new(*quantity, column))
             .collect();
         let unfinished = columns.first().into_iter().flatten().filter(|value| value.is_none());
+
+        let broken =
+            |flaws: &BTreeMap<u64, Flaw>| flaws.values().filter(|flaw| flaw.broken_rule.is_some()).count();
+        let checked = match cell.measure {
+            _ if samples.flaws.is_none() => Checked::Never,
+            Measure::Availability => Checked::Throughout,
+            Measure::FirstLeader | Measure::StableLeader | Measure::Election { .. } => Checked::UntilElection,
+        };
         Self {
             values: cell.values.clone(),
             trials: samples.trials,
             unfinished: unfinished.count() as u64,
             panicked: samples.panicked,
+            unsafe_trials: samples.flaws.as_ref().map(|flaws| broken(flaws) as u64),
+            flaws: samples.flaws.clone().unwrap_or_default(),
+            checked,
+            setup: Setup::of(&cell.plan),
             figures,
             each: samples.columns.iter().map(|column| column[..told.min(column.len())].to_vec()).collect(),
         }

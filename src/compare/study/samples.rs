@@ -4,7 +4,8 @@ use super::quantity::quantities;
 use crate::system::build;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::{Cell, Study};
-use squall_fuzzer::study::Trial;
+use squall_fuzzer::study::{Flaw, Trial};
+use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_128;
 
 /// The values of a cell's trials, in the order of their seeds.
@@ -21,17 +22,29 @@ pub struct Samples {
     pub panicked: u64,
     /// The values of each quantity; null in trials that did not show it.
     pub columns: Vec<Vec<Option<u64>>>,
+    /// The flaws, by the number of their trial; none unless all trials were checked for safety.
+    #[serde(default)]
+    pub(super) flaws: Option<BTreeMap<u64, Flaw>>,
 }
 
 impl Samples {
     /// No samples yet, for a cell with this key.
     pub fn new(key: String, cell: &Cell) -> Self {
         let columns = vec![Vec::new(); quantities(cell.measure).len()];
-        Self { format: 1, key, trials: 0, panicked: 0, columns }
+        Self { format: 1, key, trials: 0, panicked: 0, columns, flaws: Some(BTreeMap::new()) }
     }
 
-    /// Adds the next trial.
+    /// Adds the next trial, which was not checked for safety.
     pub fn add(&mut self, trial: Trial) {
+        self.flaws = None;
+        self.add_judged(trial, None);
+    }
+
+    /// Adds the next trial, with the flaw that its check found.
+    pub(super) fn add_judged(&mut self, trial: Trial, flaw: Option<Flaw>) {
+        if let Some((flaws, flaw)) = self.flaws.as_mut().zip(flaw) {
+            flaws.insert(self.trials, flaw);
+        }
         self.trials += 1;
         self.panicked += u64::from(trial.panicked);
         for (column, value) in self.columns.iter_mut().zip(trial.values) {
@@ -72,6 +85,7 @@ impl Samples {
             }
             self.trials = trials;
             self.columns.iter_mut().for_each(|column| column.truncate(trials as usize));
+            self.flaws.iter_mut().for_each(|flaws| flaws.retain(|trial, _| *trial < trials));
         }
         Some(Self { key, ..self })
     }

@@ -3,45 +3,62 @@
 use super::quantity::{FAILOVER, FIRST_SPLIT, SPLIT_VOTES, TOTAL};
 use super::results::{CellResult, Results};
 use crate::experiment::Metric;
-use crate::experiment::metric::{self, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, UNSAFE_RUNS, Unit, WHOLE};
-use crate::experiment::ranking::{Combination, Setup, Sweep};
+use crate::experiment::metric::{
+    self, FAILED_RUNS, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, UNSAFE_RUNS, Unit, WHOLE,
+};
+use crate::experiment::ranking::{Checked, Combination, Sweep};
 use crate::render::batch::sweep::SweepReport;
 use crate::render::page::{Block, NO_KINDS, blocks};
-use squall_core::plan::Study;
-use std::collections::BTreeMap;
+use squall_fuzzer::study::Flaw;
+use squall_judges::report::RunVerdict;
 
 /// The table on a page has this many rows.
 const ROWS: usize = 100;
 
 type Column = (Metric, Vec<Option<u64>>);
 
-/// It covers the seeds whose single values the results have. These lack the plans, so loads and refused
-/// timers are known only with the `study`.
-pub(super) fn summary(results: &Results, study: Option<&Study>) -> SweepReport {
-    let plans = BTreeMap::from_iter(
-        study.iter().flat_map(|study| &study.cells).map(|cell| (&cell.values, &cell.plan)),
-    );
+/// Its figures are those of the seeds whose single values the results have. Its safety is that of all seeds.
+pub(super) fn summary(results: &Results) -> SweepReport {
     let combination = |cell: &CellResult| {
         let mut columns = of_election(cell).unwrap_or_else(|| of_whole_runs(cell));
-
-        // It is unknown which trials panicked.
-        let trials = 0..cell.each[0].len() as u64;
-        columns.push(Combination::share_of_runs(UNSAFE_RUNS, trials.map(|trial| trial < cell.panicked)));
-        let setup = plans.get(&cell.values).map(|plan| Setup::of(plan)).unwrap_or_default();
-        Combination { values: cell.values.clone(), columns, setup, ..Combination::default() }
+        columns.extend(of_safety(cell));
+        Combination {
+            values: cell.values.clone(),
+            columns,
+            setup: cell.setup.clone(),
+            ..Combination::default()
+        }
     };
     let cells = results.cells.iter().filter(|cell| !cell.each.is_empty());
-    let sweep = Sweep { fields: results.axes.clone(), combinations: cells.map(combination).collect() };
-    SweepReport::new(String::new(), sweep)
+    let checked = cells.clone().map(|cell| cell.checked).min().unwrap_or(Checked::Never);
+    let sweep = Sweep::new(results.axes.clone(), cells.map(combination).collect());
+    SweepReport::new(String::new(), Sweep { checked, ..sweep })
 }
 
 /// The summary with its plots, for a page.
-pub(super) fn opening(results: &Results, study: Option<&Study>) -> Vec<Block> {
-    let summary = summary(results, study);
+pub(super) fn opening(results: &Results) -> Vec<Block> {
+    let summary = summary(results);
     blocks(NO_KINDS, |page| {
         summary.fill(page, ROWS);
         summary.add_plots(page);
     })
+}
+
+/// The trials that failed, and those that were unsafe, up to the last one with a flaw.
+fn of_safety(cell: &CellResult) -> [Column; 2] {
+    let with_flaws = cell.flaws.last_key_value().map_or(0, |(trial, _)| trial + 1);
+    let trials = 0..with_flaws.max(cell.each[0].len() as u64);
+
+    // Unchecked samples only count their panics, and don't say which trials had them.
+    let has = |trial: u64, test: fn(&Flaw) -> bool| {
+        cell.flaws.get(&trial).is_some_and(test) || (cell.checked == Checked::Never && trial < cell.panicked)
+    };
+    let column =
+        |metric, test| Combination::share_of_runs(metric, trials.clone().map(|trial| has(trial, test)));
+    [
+        column(FAILED_RUNS, |flaw| flaw.verdict != RunVerdict::Pass),
+        column(UNSAFE_RUNS, |flaw| flaw.verdict >= RunVerdict::Panicked || flaw.broken_rule.is_some()),
+    ]
 }
 
 fn of_whole_runs(cell: &CellResult) -> Vec<Column> {

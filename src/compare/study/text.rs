@@ -2,28 +2,27 @@
 
 use super::document::{head, row};
 use super::quantity::Quantity;
-use super::results::Results;
+use super::results::{CellResult, Results};
 use super::summary::summary;
 use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
 use crate::render::text::Form;
-use squall_core::plan::Study;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
+use squall_fuzzer::study::Flaw;
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::with_other;
+use std::cmp::Reverse;
+
+/// The summary names the unsafe cells. This many of them also get a seed.
+const FLAWED_CELLS: usize = 2;
 
 /// The results as text.
 pub fn render(results: &Results, form: &Form<'_>) -> String {
-    render_with(results, None, form)
-}
-
-/// The same, with what only the study tells about its cells.
-pub(crate) fn render_with(results: &Results, study: Option<&Study>, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.heading(&results.name, &size(results));
     if !results.about.is_empty() {
         page.paragraph(&results.about, FAINT);
     }
-    summary(results, study).fill(&mut page, usize::MAX);
+    summary(results).fill(&mut page, usize::MAX);
     for (place, quantity) in results.quantities() {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);
@@ -38,13 +37,13 @@ pub(crate) fn render_with(results: &Results, study: Option<&Study>, form: &Form<
 }
 
 /// Only the summary, on one screen.
-pub(crate) fn screen(results: &Results, study: &Study, form: &Form<'_>) -> String {
-    let summary = summary(results, Some(study));
+pub(crate) fn screen(results: &Results, form: &Form<'_>) -> String {
+    let summary = summary(results);
     Page::screen(form, "", |page, most| {
         page.title(&results.name, &size(results));
         summary.fill(page, most);
         irregular_trials(results).iter().for_each(|note| page.paragraph(note, ODD));
-        page.paragraph("Safety and expectations were not checked. --full has all quantities, with percentiles; results.html has the plots.", FAINT);
+        page.paragraph("Expectations were not checked. --full has all quantities, with percentiles; results.html has the plots.", FAINT);
     })
 }
 
@@ -84,10 +83,38 @@ fn without_columns(table: Grid, names: &[&str]) -> Grid {
     table.without(&left_out)
 }
 
-/// Sentences on the trials that had no election, or a panic.
+/// For each of the first few cells with a flaw, the first seed that shows its gravest one.
+fn flawed_cells(results: &Results) -> Vec<String> {
+    let first_seed: u64 = results.first_seed.parse().unwrap_or(0);
+    let sentence = |cell: &CellResult| {
+        let gravity =
+            |(trial, flaw): &(&u64, &Flaw)| (flaw.broken_rule.is_some(), flaw.verdict, Reverse(**trial));
+        let (trial, flaw) = cell.flaws.iter().max_by_key(gravity)?;
+        let values = results.axes.iter().zip(&cell.values).map(|(axis, value)| format!("{axis}={value}"));
+        let with = if cell.values.is_empty() {
+            String::new()
+        } else {
+            format!(" with {}", Vec::from_iter(values).join(", "))
+        };
+
+        let (seed, all) = (first_seed + trial, counted(cell.trials, "trial"));
+        Some(match (&flaw.broken_rule, cell.unsafe_trials) {
+            (Some(rule), Some(broken)) => {
+                format!(
+                    "{} of {all}{with} broke a safety rule, such as {rule} with seed {seed}.",
+                    count(broken)
+                )
+            }
+            _ => format!("The trial of seed {seed}{with} has the verdict \"{}\".", flaw.verdict),
+        })
+    };
+    results.cells.iter().filter_map(sentence).take(FLAWED_CELLS).collect()
+}
+
+/// Sentences on the trials that had a flaw, no election, or a panic.
 fn irregular_trials(results: &Results) -> Vec<String> {
     let panicked: u64 = results.cells.iter().map(|cell| cell.panicked).sum();
-    let mut notes = Vec::new();
+    let mut notes = flawed_cells(results);
     let spared: u64 = results.cells.iter().map(|cell| cell.without_election()).sum();
     if spared > 0 {
         notes.push(format!(

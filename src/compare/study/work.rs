@@ -6,8 +6,8 @@ use crate::system::{build, files};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Measure, Study};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{Progress, watched_trial};
-use squall_fuzzer::study::Trial;
+use squall_fuzzer::runner::{Progress, judged_trial, watched_trial};
+use squall_fuzzer::study::{Flaw, Trial};
 use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
@@ -90,7 +90,8 @@ impl<'a> Work<'a> {
         self.cells.iter().map(|pending| pending.samples.key())
     }
 
-    /// Loads trials of earlier calls, also of those with more or fewer trials.
+    /// Loads trials of earlier calls, also of those with more or fewer trials. Trials that were not checked
+    /// for safety are made again.
     pub(crate) fn take_kept(&mut self) {
         let study = self.study;
         let may_be_edited =
@@ -102,7 +103,8 @@ impl<'a> Work<'a> {
         for pending in &mut self.cells {
             let key = pending.samples.key();
             let text = fs::read_to_string(file(&self.folder, key)).ok();
-            if let Some(kept) = text.and_then(|text| Samples::read(&text, key, study, pending.cell)) {
+            let kept = text.and_then(|text| Samples::read(&text, key, study, pending.cell));
+            if let Some(kept) = kept.filter(|kept| kept.flaws.is_some()) {
                 pending.samples = kept;
             }
         }
@@ -128,7 +130,7 @@ impl<'a> Work<'a> {
             let Some(kept) = kept.first(self.study.trials, pending.samples.key().to_owned()) else {
                 continue;
             };
-            if kept.trials > pending.samples.trials {
+            if kept.flaws.is_some() && kept.trials > pending.samples.trials {
                 pending.from = (kept.trials < self.study.trials).then_some(path);
                 pending.samples = kept;
             }
@@ -202,10 +204,10 @@ impl<'a> Work<'a> {
     }
 
     /// Adds trials to a cell and returns their number.
-    fn take(&mut self, place: usize, trials: Vec<Trial>) -> anyhow::Result<u64> {
+    fn take(&mut self, place: usize, trials: Vec<(Trial, Option<Flaw>)>) -> anyhow::Result<u64> {
         let pending = &mut self.cells[place];
         let count = trials.len() as u64;
-        trials.into_iter().for_each(|trial| pending.samples.add(trial));
+        trials.into_iter().for_each(|(trial, flaw)| pending.samples.add_judged(trial, flaw));
         if pending.is_finished(self.study) {
             write_file(&file(&self.folder, pending.samples.key()), &pending.samples.written())?;
             // The new file has all its trials. It does no harm if the old one can't be removed.
@@ -260,12 +262,12 @@ fn some_trials(
     cell: &Cell,
     trials: Range<u64>,
     late_after: Option<Duration>,
-) -> anyhow::Result<Vec<Trial>> {
+) -> anyhow::Result<Vec<(Trial, Option<Flaw>)>> {
     let values = cell.values.join(", ");
     let of_cell = if values.is_empty() { String::new() } else { format!(" of the cell {values}") };
-    let run = |seed| match watched_trial(cell, seed) {
-        Ok((watch, end)) => Ok(watch.late_after(late_after).trial(end)),
-        Err(why) => Err(anyhow!("the run with seed {seed}{of_cell} panicked: {why}")),
+    let run = |seed| {
+        judged_trial(cell, seed, late_after)
+            .map_err(|why| anyhow!("the run with seed {seed}{of_cell} panicked: {why}"))
     };
     trials.map(|number| run(study.first_seed + number)).collect()
 }

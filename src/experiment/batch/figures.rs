@@ -39,6 +39,7 @@ pub struct Figures {
     pub(crate) downtime: DowntimeCauses,
     /// Whether a safety rule could be neither confirmed nor refuted.
     is_undecided: bool,
+    has_waiver: bool,
     pub(crate) service: ServiceFigures,
     /// Each `Downtime` that hides the wait of writes or of a group, with its evidence.
     pub(crate) met_despite_outage: Vec<String>,
@@ -88,6 +89,7 @@ impl Figures {
             is_undecided: report.checks.iter().any(|check| {
                 matches!(check.verdict, Verdict::Undecided(_)) && report.waiver(check).is_none()
             }),
+            has_waiver: !report.waivers.is_empty(),
             service: report.clients,
             met_despite_outage: report
                 .met_in_part()
@@ -122,6 +124,7 @@ impl Figures {
             lost_writes: self.lost_writes.is_some(),
             is_undecided: self.is_undecided,
             untested: &self.untested,
+            has_waiver: self.has_waiver,
         }
     }
 }

@@ -11,6 +11,7 @@ use crate::experiment::metric::{
 };
 use crate::experiment::{Change, FEWEST, Metric, Ruling, Wish};
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 
 /// The columns of a sweep's table.
 pub(crate) const SWEPT_METRICS: [Metric; 17] = [
@@ -110,7 +111,11 @@ impl<'a> Ranker<'a> {
 
         // The answer is the first sentence, and the reasons for which values are out follow it at once.
         let place = usize::from(matches!(conclusions.first(), Some(SweepConclusion::Choice(_))));
-        conclusions.splice(place..place, self.exclusions());
+        let best = conclusions.iter().find_map(|conclusion| match conclusion {
+            SweepConclusion::Choice(choice) => choice.best.as_ref()?.first().or(choice.fit.first()).copied(),
+            _ => None,
+        });
+        conclusions.splice(place..place, self.exclusions(best));
 
         // The table counts failed runs, which need not be those that miss the goal.
         let with_failures = |order: Ordering| {
@@ -131,12 +136,14 @@ impl<'a> Ranker<'a> {
     }
 
     /// The combinations that can't be used, whatever their figures are.
-    fn exclusions(&self) -> Vec<SweepConclusion> {
+    fn exclusions(&self, best: Option<usize>) -> Vec<SweepConclusion> {
         let mut exclusions = Vec::from_iter(self.all_that(Combination::is_unsafe).map(|combinations| {
             let is_allowed =
                 combinations.iter().all(|index| self.sweep[*index].mean(FAILED_RUNS) == Some(0.0));
             SweepConclusion::Unsafe { combinations, is_allowed }
         }));
+
+        exclusions.extend(self.lesser_guarantees(best));
 
         let reason = |index: &usize| self.sweep[*index].setup.refused.map(|it| (it.system.name(), it.rule));
         let mut refused = self.all_that(|one| one.setup.refused.is_some()).unwrap_or_default();
@@ -144,6 +151,23 @@ impl<'a> Ranker<'a> {
         let alike = refused.chunk_by(|one, next| reason(one) == reason(next));
         exclusions.extend(alike.map(|alike| SweepConclusion::Refused(alike.to_vec())));
         exclusions
+    }
+
+    /// For each guarantee, the combinations that give it up, unless their runs have shown the harm already.
+    fn lesser_guarantees(&self, best: Option<usize>) -> Vec<SweepConclusion> {
+        let safe = self.sweep.combinations.iter().filter(|one| !one.is_unsafe());
+        let guarantees = BTreeSet::from_iter(safe.flat_map(|one| one.given_up.iter().copied()));
+
+        let is_faster = |one: &usize| {
+            let beats_best = |metric| best.is_some_and(|best| self.advantage(metric, *one, best).is_some());
+            [MEAN_LATENCY, TAIL_LATENCY, MEAN_WAIT].into_iter().any(beats_best)
+        };
+        let conclusion = |guarantee| {
+            let combinations = self.all_that(|one| one.given_up.contains(&guarantee))?;
+            let is_faster = combinations.iter().all(is_faster);
+            Some(SweepConclusion::GivesUp { combinations, guarantee, is_faster })
+        };
+        guarantees.into_iter().filter_map(conclusion).collect()
     }
 
     /// Which values to take; or which loads are served, and which cluster to take for the heaviest of them.

@@ -1,6 +1,7 @@
 //! What a ranking concludes, as values for a report to word.
 
 use crate::experiment::Metric;
+use crate::experiment::guarantees::Guarantee;
 use squall_core::plan::System;
 
 /// One thing that a sweep shows. A combination or a field is given by its index in the sweep.
@@ -18,6 +19,8 @@ pub(crate) enum SweepConclusion {
     Loads { served: Option<usize>, overloaded: Option<usize> },
     /// These combinations broke safety rules. That `is_allowed` if none of their runs failed.
     Unsafe { combinations: Vec<usize>, is_allowed: bool },
+    /// These combinations lack a guarantee that another keeps. Each `is_faster` than the best one, or not all.
+    GivesUp { combinations: Vec<usize>, guarantee: Guarantee, is_faster: bool },
     /// The real system refuses the timers of these combinations, all by the same rule.
     Refused(Vec<usize>),
     /// Runs of these combinations fail by expectations that are no goal.
@@ -37,7 +40,7 @@ pub(crate) enum SweepConclusion {
 pub(crate) struct Choice {
     /// All combinations, or those with one load.
     pub(crate) among: Vec<usize>,
-    /// Those that are safe, have timers that their system accepts, and meet any goal.
+    /// Those that are safe, give up no guarantee, have timers that their system accepts, and meet any goal.
     pub(crate) fit: Vec<usize>,
     /// The best one and its equals; empty if nothing tells them apart, and none if figures were not compared.
     pub(crate) best: Option<Vec<usize>>,
@@ -56,6 +59,15 @@ pub(crate) struct Advantage {
 pub(crate) enum PairRanking {
     Safer,
     LessSafe,
+    /// Only the new one has this guarantee.
+    Keeps(Guarantee),
+    /// Only the old one has it.
+    GivesUp(Guarantee),
+    /// Each has a guarantee that the other lacks.
+    Trades {
+        kept: Guarantee,
+        given_up: Guarantee,
+    },
     /// This system refuses only the timers of the old one.
     Accepted(System),
     /// It refuses only those of the new one.

@@ -31,6 +31,11 @@ pub(crate) fn served_loads(sweep: &Sweep) -> Vec<SweepConclusion> {
     if limits.iter().all(|(_, overloaded)| overloaded.is_none()) {
         limits = Vec::from_iter(limits.pop());
     }
+
+    // The first cluster sets the load at which all are ranked, so it has to be one that can be used.
+    limits.sort_by_key(|(served, overloaded)| {
+        !served.or(*overloaded).is_some_and(|load| sweep[load].is_usable())
+    });
     let conclusion = |(served, overloaded)| SweepConclusion::Loads { served, overloaded };
     limits.into_iter().take(MOST_CLUSTERS).map(conclusion).collect()
 }

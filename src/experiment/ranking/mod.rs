@@ -26,4 +26,4 @@ pub(crate) use loads::served_loads;
 pub(super) use rules::is_safer;
 pub(crate) use rules::rank_pair;
 pub(crate) use setup::Setup;
-pub(crate) use sweep::{Combination, Sweep};
+pub(crate) use sweep::{Checked, Combination, Sweep};

@@ -1,10 +1,11 @@
 //! The laws by which one value comes before another. `docs/reference/comparisons.md` states them for users.
 //!
 //! 1. Safe comes before unsafe.
-//! 2. Timers that the real system accepts come before those that it refuses.
-//! 3. A value comes before one that clearly misses the goal more often.
-//! 4. Only then do figures decide: each of the [`CRITERIA`] breaks a tie of those before it.
-//! 5. For the same cluster, a heavier load wins by neither goal nor figures.
+//! 2. A value comes before one that lacks one of its guarantees about reads or writes.
+//! 3. Timers that the real system accepts come before those that it refuses.
+//! 4. A value comes before one that clearly misses the goal more often.
+//! 5. Only then do figures decide: each of the [`CRITERIA`] breaks a tie of those before it.
+//! 6. For the same cluster, a heavier load wins by neither goal nor figures.
 //!
 //! Each rule asks whether one side beats the other, and is then asked the other way round. So neither the
 //! order nor the names of values can matter.
@@ -53,12 +54,8 @@ pub(crate) fn rank_pair(old: &Combination, new: &Combination) -> PairRanking {
 
 /// The same for one of this many `pairs` that are tested together.
 pub(super) fn rank_one_of(pairs: usize, old: &Combination, new: &Combination) -> PairRanking {
-    // Wrong answers are no service, however quick they are.
-    if is_safer(&new.pairs(old, UNSAFE_RUNS)) {
-        return PairRanking::Safer;
-    }
-    if is_safer(&old.pairs(new, UNSAFE_RUNS)) {
-        return PairRanking::LessSafe;
+    if let Some(ranking) = rank_by_safety(old, new) {
+        return ranking;
     }
     match (old.setup.refused, new.setup.refused) {
         (Some(refused), None) => return PairRanking::Accepted(refused.system),
@@ -79,6 +76,28 @@ pub(super) fn rank_one_of(pairs: usize, old: &Combination, new: &Combination) ->
         };
     }
     PairRanking::Neither
+}
+
+/// The ranking by what runs broke and by what settings promise; none if these don't tell both apart.
+fn rank_by_safety(old: &Combination, new: &Combination) -> Option<PairRanking> {
+    let lacks = |one: &Combination, other: &Combination| {
+        one.setup.guarantees.given_up([&other.setup.guarantees]).first().copied()
+    };
+    let (kept, given_up) = (lacks(old, new), lacks(new, old));
+
+    // Wrong answers are no service, however quick they are. But a side that promises less may only have had
+    // more luck.
+    if is_safer(&new.pairs(old, UNSAFE_RUNS)) {
+        return Some(if given_up.is_none() { PairRanking::Safer } else { PairRanking::Mixed });
+    }
+    if is_safer(&old.pairs(new, UNSAFE_RUNS)) {
+        return Some(if kept.is_none() { PairRanking::LessSafe } else { PairRanking::Mixed });
+    }
+
+    match (kept, given_up) {
+        (Some(kept), Some(given_up)) => Some(PairRanking::Trades { kept, given_up }),
+        _ => kept.map(PairRanking::Keeps).or(given_up.map(PairRanking::GivesUp)),
+    }
 }
 
 /// Whether only old runs are unsafe, or clearly more of them. One run shows that a rule can break.

@@ -1,13 +1,15 @@
 //! What a ranking needs to know of a plan.
 
+use crate::experiment::guarantees::Guarantees;
 use squall_core::plan::{Arrival, Plan};
 use squall_core::time::Duration;
 use squall_language::scenario::{self, RefusedTimers};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The facts of a plan that no run shows.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Setup {
+    pub(crate) guarantees: Guarantees,
     /// Why the real system that it imitates would not run with its timers.
     pub(crate) refused: Option<RefusedTimers>,
     /// None without clients.
@@ -15,7 +17,7 @@ pub(crate) struct Setup {
 }
 
 /// How much clients ask of a cluster.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct OfferedLoad {
     /// A hash that is equal for plans that differ only in their load.
     pub(super) cluster: u64,
@@ -25,7 +27,11 @@ pub(super) struct OfferedLoad {
 
 impl Setup {
     pub(crate) fn of(plan: &Plan) -> Self {
-        Self { refused: RefusedTimers::of_plan(plan), load: OfferedLoad::of(plan) }
+        Self {
+            guarantees: Guarantees::of(plan),
+            refused: RefusedTimers::of_plan(plan),
+            load: OfferedLoad::of(plan),
+        }
     }
 
     /// Whether both have the same cluster, and this one asks more of it.

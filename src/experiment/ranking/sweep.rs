@@ -1,13 +1,14 @@
 //! The figures that a ranking takes: each metric, by combination of values and by seed.
 
 use super::Setup;
+use crate::experiment::guarantees::Guarantee;
 use crate::experiment::metric::{
     BUSY, CLIENT_AVAILABILITY, CONTEXT, FAILED_RUNS, FAILOVER, MISSED_GOAL, TIME_WITH_SERVICE,
     UNFINISHED_FAILOVERS, UNSAFE_RUNS, WHOLE,
 };
 use crate::experiment::{Metric, Pairs, Trials};
 use squall_core::statistics::mean;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Index;
 
 /// The runs for all combinations of the values of some fields, each with the same seeds.
@@ -15,6 +16,16 @@ use std::ops::Index;
 pub(crate) struct Sweep {
     pub(crate) fields: Vec<String>,
     pub(crate) combinations: Vec<Combination>,
+    pub(crate) checked: Checked,
+}
+
+/// For how long the safety rules were checked in each run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Checked {
+    Never,
+    /// Runs end with the election that they measure, which is too early to call anything safe.
+    UntilElection,
+    Throughout,
 }
 
 /// The runs for one value of each field, or those of one of several scenarios.
@@ -29,9 +40,21 @@ pub(crate) struct Combination {
     /// Whether no more runs miss the goal than are allowed to; none without a goal.
     pub(crate) meets_goal: Option<bool>,
     pub(crate) setup: Setup,
+    /// The guarantees that it lacks although another combination keeps them. [`Sweep::new`] finds them.
+    pub(crate) given_up: Vec<Guarantee>,
 }
 
 impl Sweep {
+    /// A sweep of whole runs.
+    pub(crate) fn new(fields: Vec<String>, mut combinations: Vec<Combination>) -> Self {
+        // Even a large study has only a few different sets of guarantees.
+        let offered = BTreeSet::from_iter(combinations.iter().map(|one| one.setup.guarantees.clone()));
+        for combination in &mut combinations {
+            combination.given_up = combination.setup.guarantees.given_up(&offered);
+        }
+        Self { fields, combinations, checked: Checked::Throughout }
+    }
+
     /// The number of seeds that all combinations have.
     pub(crate) fn seeds(&self) -> usize {
         let columns = self.combinations.iter().flat_map(|combination| &combination.columns);
@@ -104,7 +127,7 @@ impl Combination {
 
     /// Whether it may be named best.
     pub(super) fn is_usable(&self) -> bool {
-        !self.is_unsafe() && self.setup.refused.is_none()
+        !self.is_unsafe() && self.given_up.is_empty() && self.setup.refused.is_none()
     }
 
     /// Whether it is usable, and meets any goal.

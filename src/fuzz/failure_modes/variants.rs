@@ -3,6 +3,7 @@
 use super::notes::{label, listed_modes, names};
 use super::text::{failures, time};
 use super::{Difference, SavedTable, TableReport};
+use crate::experiment::guarantees::Guarantees;
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, LONGEST_OUTAGE, MEAN_WAIT, MISSED_GOAL, THROUGHPUT, UNSAFE_RUNS,
 };
@@ -69,9 +70,12 @@ impl<'a> Variants<'a> {
         let shared =
             difference.changes.iter().filter(|change| change.old.is_some() && !change.new.only_informs());
 
+        // The faults of the file count too, such as a disk that loses flushes.
+        let mut setup = Setup::of(&table.testbed.plan);
+        setup.guarantees = Guarantees::of(&table.testbed.scenario);
+
         // For the same cluster, a heavier load is never better, and a lighter one never worse.
-        let setup = Setup::of(&table.testbed.plan);
-        let of_first = self.variants.first().map_or(setup, |first| first.setup);
+        let of_first = self.variants.first().map_or(&setup, |first| &first.setup).clone();
         let rows = |ruling: Ruling, is_ruled_out: bool| {
             let ruled = shared.clone().filter(|change| change.ruling == ruling && !is_ruled_out);
             ruled.map(|change| change.new.id).collect()
@@ -85,10 +89,10 @@ impl<'a> Variants<'a> {
             setup,
         });
 
-        let sweep = Sweep {
-            fields: varied.iter().map(|one| one.name.clone()).collect(),
-            combinations: self.variants.iter().map(|variant| self.combination(variant)).collect(),
-        };
+        let sweep = Sweep::new(
+            varied.iter().map(|one| one.name.clone()).collect(),
+            self.variants.iter().map(|variant| self.combination(variant)).collect(),
+        );
         let is_judged = self.tables().any(|table| table.verdict != RunVerdict::Vacuous);
         self.conclusion = if is_judged {
             sentences(&sweep)
@@ -126,9 +130,9 @@ impl<'a> Variants<'a> {
         Combination {
             values: variant.labels.clone(),
             columns,
-            capacity: None,
             meets_goal: Some(variant.table.verdict == RunVerdict::Pass),
-            setup: variant.setup,
+            setup: variant.setup.clone(),
+            ..Combination::default()
         }
     }
 
@@ -187,7 +191,7 @@ impl<'a> Variants<'a> {
             page.paragraph(sentence, if place == 0 { TITLE } else { Style::new() });
         }
         for variant in self.variants.iter().skip(1) {
-            page.paragraph(&variant.against(&self.variants[0].values), Style::new());
+            page.paragraph(&variant.against(&self.variants[0]), Style::new());
         }
         for Variant { values, table, .. } in &self.variants {
             page.paragraph(&format!("{values}: {}.", table.statement()), Style::new());
@@ -240,7 +244,13 @@ impl<'a> Variants<'a> {
 }
 
 impl Variant<'_> {
-    fn against(&self, first: &str) -> String {
+    fn against(&self, first: &Self) -> String {
+        // Better figures must not read as advice to give up a guarantee.
+        let given_up = self.setup.guarantees.given_up([&first.setup.guarantees]);
+        let risk =
+            given_up.first().map_or(String::new(), |guarantee| format!("; it {}", guarantee.risk()[0]));
+
+        let first = &first.values;
         let clause = |(word, rows): (&str, &Vec<RowId>)| {
             (!rows.is_empty()).then(|| format!("{word} in {}", listed_modes(&names(rows), NAMED_ROWS)))
         };
@@ -249,7 +259,7 @@ impl Variant<'_> {
         )[..]
         {
             [] => format!("No failure mode clearly differs between {first} and {}.", self.values),
-            clauses => format!("Against {first}, {} is {}.", self.values, clauses.join(", and ")),
+            clauses => format!("Against {first}, {} is {}{risk}.", self.values, clauses.join(", and ")),
         }
     }
 }

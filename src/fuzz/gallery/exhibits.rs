@@ -98,3 +98,16 @@ pub const GALLERY: [Exhibit; Bug::ALL.len()] = [
     exhibit!(SnapshotNamesLatestMembers, Safety(Members), "snapshot-names-latest-members"),
     exhibit!(JointCommitByNewVoters, Safety(DurableCommit), "joint-commit-by-new-voters"),
 ];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::guarantees::breaks_safety;
+
+    #[test]
+    fn the_ranking_knows_which_bugs_break_safety() {
+        for Exhibit { bug, name, breaks, .. } in GALLERY {
+            assert_eq!(breaks_safety(bug), matches!(breaks, Safety(_)), "{name}");
+        }
+    }
+}

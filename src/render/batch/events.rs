@@ -114,6 +114,7 @@ impl Batch {
     pub(super) fn safety(&self) -> String {
         match self.outcomes.safety() {
             SafetyVerdict::Held => "held in every run".into(),
+            SafetyVerdict::Waived(runs) => format!("rules waived in {}, none broken", counted(runs, "run")),
             SafetyVerdict::Undecided(runs) => format!("undecided in {}", counted(runs, "run")),
             SafetyVerdict::Violated(runs) => format!("violated in {}", counted(runs, "run")),
         }

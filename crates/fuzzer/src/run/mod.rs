@@ -22,5 +22,6 @@ pub(crate) mod shrink_attempts;
 pub mod shrunk;
 pub(crate) mod text_files;
 pub(crate) mod timeout_probe;
+pub(crate) mod trial;
 pub(crate) mod unjudged;
 pub(crate) mod unreachable_coverage;

@@ -4,9 +4,8 @@ use super::abandon;
 use super::determinism::Checkpoints;
 use super::panics::{Panicked, contain};
 use super::progress::Progress;
-use crate::study::{Trial, Watch};
 use squall_core::ids::Address;
-use squall_core::plan::{Cell, Plan};
+use squall_core::plan::Plan;
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{
@@ -59,7 +58,7 @@ pub fn simulate<O: Observer>(
     run(plan, (seed, true), observer, options)
 }
 
-fn run<O: Observer>(
+pub(super) fn run<O: Observer>(
     plan: &Plan,
     seed_and_digest: (u64, bool),
     observer: O,
@@ -154,7 +153,12 @@ pub(super) fn run_with_judges(
     options: &Options,
 ) -> Result<End, Panicked> {
     if !others.is_empty() {
-        run(plan, (plan.seed, has_digest), &mut Both(judges, others) as &mut dyn Observer, options)
+        run(
+            plan,
+            (plan.seed, has_digest),
+            &mut Both { judges, others, others_may_end: false } as &mut dyn Observer,
+            options,
+        )
     } else if cfg!(debug_assertions) {
         // Such a build makes no records in place, so a second copy of the world would only take time to
         // compile.
@@ -220,67 +224,73 @@ pub fn evidence(plan: &Plan, judges: &Judges, options: &Options) -> Option<Evide
 }
 
 /// The judges and other observers.
-struct Both<'a, 'o>(&'a mut Judges, &'a mut [&'o mut dyn Observer]);
+pub(super) struct Both<'a, 'o> {
+    pub(super) judges: &'a mut Judges,
+    pub(super) others: &'a mut [&'o mut dyn Observer],
+    /// Whether the run ends as soon as one of the others is done.
+    pub(super) others_may_end: bool,
+}
 
 impl Observer for Both<'_, '_> {
     fn begins(&mut self, software: &dyn Software) {
-        self.0.begins(software);
-        for observer in &mut *self.1 {
+        self.judges.begins(software);
+        for observer in &mut *self.others {
             observer.begins(software);
         }
     }
 
     fn observe(&mut self, record: &Record) {
-        self.0.observe(record);
-        for observer in &mut *self.1 {
+        self.judges.observe(record);
+        for observer in &mut *self.others {
             observer.observe(record);
         }
     }
 
     fn backlog(&mut self, time: Time, backlog: Backlog) {
-        self.0.backlog(time, backlog);
-        for observer in &mut *self.1 {
+        self.judges.backlog(time, backlog);
+        for observer in &mut *self.others {
             observer.backlog(time, backlog);
         }
     }
 
     fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
-        self.0.stimulated(time, at, stimulus);
-        for observer in &mut *self.1 {
+        self.judges.stimulated(time, at, stimulus);
+        for observer in &mut *self.others {
             observer.stimulated(time, at, stimulus);
         }
     }
 
     fn acted(&mut self, act: Act, from: Address, to: Address) {
-        self.0.acted(act, from, to);
-        for observer in &mut *self.1 {
+        self.judges.acted(act, from, to);
+        for observer in &mut *self.others {
             observer.acted(act, from, to);
         }
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {
-        self.0.hindered(hindrance);
-        for observer in &mut *self.1 {
+        self.judges.hindered(hindrance);
+        for observer in &mut *self.others {
             observer.hindered(hindrance);
         }
     }
 
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        self.0.payload(software, kind, payload);
-        for observer in &mut *self.1 {
+        self.judges.payload(software, kind, payload);
+        for observer in &mut *self.others {
             observer.payload(software, kind, payload);
         }
     }
 
     fn noted(&mut self, note: &Note<'_>) {
-        self.0.noted(note);
-        for observer in &mut *self.1 {
+        self.judges.noted(note);
+        for observer in &mut *self.others {
             observer.noted(note);
         }
     }
 
     fn is_done(&self) -> bool {
-        self.0.is_done()
+        self.judges.is_done()
+            || (self.others_may_end && self.others.iter().any(|observer| observer.is_done()))
     }
 }
 
@@ -318,24 +328,4 @@ pub fn excerpt(plan: &Plan, stretch: Stretch, focus: Focus, most: usize, options
     // If the run panics, the records up to then are still there.
     let _ = watch(plan, plan.seed, &mut focused, &options.again());
     focused.into_observer()
-}
-
-/// Runs one trial of a cell.
-///
-/// # Errors
-/// If the run panicked.
-pub fn trial(cell: &Cell, seed: u64) -> Result<Trial, Panicked> {
-    let (watch, end) = watched_trial(cell, seed)?;
-    Ok(watch.trial(end))
-}
-
-/// Runs a trial, and returns its observer and the time at which it ended.
-///
-/// # Errors
-/// If the run panicked.
-#[doc(hidden)]
-pub fn watched_trial(cell: &Cell, seed: u64) -> Result<(Watch, Time), Panicked> {
-    let mut observer = Watch::new(&cell.plan, cell.measure);
-    let end = run(&cell.plan, (seed, false), &mut observer as &mut dyn Observer, &Options::default())?;
-    Ok((observer, end.time))
 }

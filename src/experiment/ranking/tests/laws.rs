@@ -2,12 +2,13 @@
 
 use super::{SEEDS, etcd_refusal, in_own_unit};
 use crate::experiment::Metric;
+use crate::experiment::guarantees::{self, Guarantees};
 use crate::experiment::metric::{
     BUSY, CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, MEAN_WAIT, MESSAGES, MISSED_GOAL,
     TAIL_LATENCY, THROUGHPUT, TIME_WITH_SERVICE, UNFINISHED_FAILOVERS, UNSAFE_RUNS,
 };
 use crate::experiment::ranking::PairRanking::{
-    Accepted, Better, LessSafe, Mixed, Neither, Refused, Safer, Worse,
+    Accepted, Better, GivesUp, Keeps, LessSafe, Mixed, Neither, Refused, Safer, Trades, Worse,
 };
 use crate::experiment::ranking::setup::OfferedLoad;
 use crate::experiment::ranking::{Combination, PairRanking, Sweep, SweepConclusion, rank_pair, rank_sweep};
@@ -80,7 +81,7 @@ impl Draw {
         let mut all = Vec::from_iter(values.iter().map(|value| (*value).clone()));
         all.extend((0..self.below(3)).map(|_| other(self)));
         all.iter_mut().enumerate().for_each(|(number, value)| value.values = vec![number.to_string()]);
-        self.shuffled(Sweep { fields: vec!["a".into()], combinations: all })
+        self.shuffled(Sweep::new(vec!["a".into()], all))
     }
 
     fn shuffled(&mut self, mut sweep: Sweep) -> Sweep {
@@ -107,10 +108,21 @@ impl Combination {
         Self { meets_goal: runs.map(|runs| runs == 0), ..self.with(column) }
     }
 
+    fn promising(mut self, guarantees: &Guarantees) -> Self {
+        self.setup.guarantees = guarantees.clone();
+        self
+    }
+
     fn at_load(mut self, rate: u64) -> Self {
         self.setup.load = Some(OfferedLoad { cluster: 0, rate });
         self
     }
+}
+
+/// The usual guarantees, and then two sets that each lack another one of them.
+fn offers() -> [Guarantees; 3] {
+    [["", "", ""], ["raft: (read: Local)", "", ""], ["", r#"retry_after: "100ms""#, ""]]
+        .map(guarantees::tests::with)
 }
 
 /// The values that a sweep names best.
@@ -128,6 +140,18 @@ fn safe_comes_before_unsafe() {
         let (safe, broken) = (draw.any().unsafe_in(0), draw.any().unsafe_in(1 + draw.below(SEEDS)));
         let sweep = draw.sweep(&[&safe, &broken], Draw::any);
         rank_pair(&broken, &safe) == Safer && !best(&sweep).iter().any(|value| value.is_unsafe())
+    });
+}
+
+#[test]
+fn a_value_that_gives_up_a_guarantee_never_wins() {
+    let offers = offers();
+    for_all(|draw| {
+        let other = draw.any().promising(&offers[draw.one_of(&[0, 2])]);
+        let stale = draw.any().promising(&offers[1]);
+        let sweep = draw.sweep(&[&other, &stale], Draw::any);
+        matches!(rank_pair(&other, &stale), GivesUp(_) | Trades { .. } | LessSafe | Mixed)
+            && best(&sweep).iter().all(|value| value.values != ["1"])
     });
 }
 
@@ -181,8 +205,7 @@ fn no_outage_is_better_than_the_shortest_and_no_failover_too() {
         let spared = base.clone().with((metric, vec![none; SEEDS]));
         let short = base.clone().with(draw.column(metric, &[1.0, 30.0, 200.0]));
         let long = base.with(draw.column(metric, &[900.0, 5_000.0]));
-        let mut sweep =
-            Sweep { fields: vec!["a".into()], combinations: vec![spared.clone(), short.clone(), long] };
+        let mut sweep = Sweep::new(vec!["a".into()], vec![spared.clone(), short.clone(), long]);
         sweep
             .combinations
             .iter_mut()
@@ -199,14 +222,18 @@ fn the_order_of_two_values_does_not_matter() {
     let opposite = |ranking: PairRanking| match ranking {
         Safer => LessSafe,
         LessSafe => Safer,
+        Keeps(guarantee) => GivesUp(guarantee),
+        GivesUp(guarantee) => Keeps(guarantee),
+        Trades { kept, given_up } => Trades { kept: given_up, given_up: kept },
         Accepted(system) => Refused(system),
         Refused(system) => Accepted(system),
         Better => Worse,
         Worse => Better,
         Mixed | Neither => ranking,
     };
+    let offers = offers();
     for_all(|draw| {
-        let (one, other) = (draw.any(), draw.any());
+        let [one, other] = [(); 2].map(|()| draw.any().promising(&offers[draw.below(offers.len())]));
         rank_pair(&one, &other) == opposite(rank_pair(&other, &one))
     });
 }
@@ -281,7 +308,7 @@ fn of_two_values_a_sweep_names_the_one_that_the_pair_ranks_better() {
         (old.values, new.values) = (vec!["old".into()], vec!["new".into()]);
         let (ranking, is_level) = (rank_pair(&old, &new), old.meets_goal == new.meets_goal);
 
-        let sweep = Sweep { fields: vec!["a".into()], combinations: vec![old, new] };
+        let sweep = Sweep::new(vec!["a".into()], vec![old, new]);
         let names = Vec::from_iter(best(&sweep).into_iter().map(|value| &*value.values[0]));
         match ranking {
             Better => names == ["new"],

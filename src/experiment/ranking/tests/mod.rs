@@ -7,8 +7,8 @@ mod pairs;
 
 use super::setup::OfferedLoad;
 use super::{Combination, Sweep};
-use crate::experiment::Metric;
 use crate::experiment::metric::{MISSED_GOAL, Unit, WHOLE};
+use crate::experiment::{Metric, guarantees};
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_language::scenario::RefusedTimers;
@@ -36,7 +36,7 @@ pub(crate) fn table<const N: usize>(metrics: [Metric; N], rows: &[(&str, [f64; N
 
     let combinations = Vec::from_iter(rows.iter().map(combination));
     let fields = ["a", "b"].into_iter().take(combinations.first().map_or(0, |first| first.values.len()));
-    Sweep { fields: fields.map(String::from).collect(), combinations }
+    Sweep::new(fields.map(String::from).collect(), combinations)
 }
 
 fn in_own_unit(metric: Metric, figure: f64) -> u64 {
@@ -61,6 +61,14 @@ impl Sweep {
             setup.load = Some(OfferedLoad { cluster, rate: values[field].parse().unwrap() });
         }
         self
+    }
+
+    /// Gives each combination the guarantees of a scenario with these fields of its cluster and its clients.
+    pub(crate) fn with_settings(mut self, settings: &[[&str; 2]]) -> Self {
+        for (combination, [cluster, clients]) in self.combinations.iter_mut().zip(settings) {
+            combination.setup.guarantees = guarantees::tests::with([cluster, clients, ""]);
+        }
+        Self::new(self.fields, self.combinations)
     }
 
     pub(crate) fn with_seeds(mut self, seeds: usize) -> Self {

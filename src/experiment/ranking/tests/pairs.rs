@@ -1,9 +1,7 @@
 //! How `rank_pair` ranks a variant, and which scenarios are ranked at all.
 
 use super::SEEDS;
-use crate::experiment::ranking::PairRanking::{
-    self, Accepted, Better, LessSafe, Mixed, Neither, Refused, Safer, Worse,
-};
+use crate::experiment::ranking::PairRanking::{self, Better, LessSafe, Mixed, Neither, Safer, Worse};
 use crate::experiment::ranking::{Combination, Lineup, Setup, are_variants, lineup, rank_pair};
 use crate::experiment::trial::Demanded;
 use crate::experiment::{Comparison, ElectionCounts, ElectionFigures, ServiceTimes, Trial, Trials};
@@ -114,7 +112,7 @@ fn ranks(old: Variant, rows: &[(Variant, PairRanking)]) {
             LessSafe => Safer,
             Better => Worse,
             Worse => Better,
-            Mixed | Neither | Accepted(_) | Refused(_) => expected,
+            _ => expected,
         };
         assert_eq!([new.ranked_against(old), old.ranked_against(new)], [expected, opposite], "row {row}");
     }

@@ -4,7 +4,8 @@
 
 use super::measures::{Kind, Measure, Remedy};
 use super::validity::objection;
-use crate::explain::remedy::cost::Cost;
+use crate::experiment::guarantees::{Guarantee, Guarantees};
+use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::rollout::deployable;
 use squall_core::plan::Plan;
 
@@ -12,6 +13,7 @@ use squall_core::plan::Plan;
 ///
 /// - The plan of each remedy differs from the original, and from that of every other remedy.
 /// - Each of these plans is a valid scenario, without a new warning.
+/// - None gives up a guarantee about reads or writes, except a last resort whose cost is the loss of data.
 pub(super) struct Proposals<'a> {
     original: &'a Plan,
     remedies: Vec<Remedy>,
@@ -38,7 +40,10 @@ impl<'a> Proposals<'a> {
 
     /// The part of [`Self::add`] that is not generic, and so is compiled only once.
     fn add_measure(&mut self, kind: Kind, cost: Cost, measure: Measure) {
-        if self.is_new(&measure.plan) && self.is_allowed(&measure.plan) {
+        if self.is_new(&measure.plan)
+            && self.is_allowed(&measure.plan)
+            && self.keeps_guarantees(&measure.plan, &cost)
+        {
             self.remedies.push(Remedy { kind, cost, ..Remedy::new(measure) });
         }
     }
@@ -56,6 +61,11 @@ impl<'a> Proposals<'a> {
         plan != self.original && self.remedies.iter().all(|remedy| remedy.measure.plan != *plan)
     }
 
+    fn keeps_guarantees(&self, plan: &Plan, cost: &Cost) -> bool {
+        let given_up = Guarantees::of(plan).given_up([&Guarantees::of(self.original)]);
+        given_up.is_empty() || (given_up == [Guarantee::DurableWrites] && cost.reaches(Burden::Data))
+    }
+
     /// Whether the user could make this change, and should be advised to.
     fn is_allowed(&self, plan: &Plan) -> bool {
         // The operator of a real system can't change what is built into it.
@@ -69,7 +79,7 @@ mod tests {
     use squall_core::time::Duration;
 
     #[test]
-    fn only_new_and_valid_changes_are_kept() {
+    fn only_new_and_valid_changes_that_keep_all_guarantees_are_kept() {
         let text = r#"(format: 1, name: "test", duration: "1s", cluster: (voters: 3))"#;
         let (plan, _) = squall_language::scenario::read(text).unwrap();
         let mut proposals = Proposals::new(&plan);
@@ -80,6 +90,7 @@ mod tests {
         add("no change", |_| {});
         add("five voters", |plan| plan.cluster.voters = 5);
         add("five voters again", |plan| plan.cluster.voters = 5);
+        add("no checksums", |plan| plan.cluster.integrity = squall_core::plan::Integrity::Unchecked);
         add("invalid", |plan| plan.cluster.raft.heartbeat = Duration::ZERO);
 
         let names: Vec<String> =

@@ -9,7 +9,7 @@ use super::goal::{Goal, Trouble, WORTH};
 use super::race::{Entrant, Race, State};
 use crate::experiment::{ERROR, NewFailure, Trials};
 use crate::explain::remedy::Remedy;
-use crate::explain::remedy::cost::Cost;
+use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::propose::measures::Precedence;
 use squall_core::collections::SharedSort;
 use std::cmp::Reverse;
@@ -114,6 +114,9 @@ pub(crate) fn in_order<T>(
         let safest = [place].into_iter().chain(rivals).min_by_key(precedence).unwrap_or(place);
         ranked[place..=safest].rotate_right(1);
     }
+
+    // No gain is worth acknowledged writes while anything else helps.
+    ranked.sort_shared_by_key(|(candidate, _)| remedy(candidate).cost.reaches(Burden::Data));
     ranked
 }
 

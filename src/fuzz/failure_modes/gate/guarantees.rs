@@ -1,9 +1,9 @@
 //! What a cluster promised before, and no longer does. No figure needs to show that.
 
 use super::counterparts::{Clients, Pair, pairs};
+use crate::experiment::guarantees::{Guarantee, Guarantees, may_apply_twice, reads_locally};
 use crate::fuzz::failure_modes::SavedTable;
-use squall_core::plan::{Integrity, Plan};
-use squall_core::replica::ReadBy;
+use squall_core::plan::Plan;
 use squall_fuzzer::failure_modes::{Course, LayoutLoss, Row, RowId};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,13 +14,7 @@ pub(crate) enum LostGuarantee {
     /// before.
     ReadsOfGroup(Option<&'static str>),
     Layout(LayoutLoss),
-    /// A write may take effect twice.
-    AtMostOnce,
-    /// A node that lacks acknowledged writes can be elected.
-    LogCheck,
-    /// Nodes believe corrupted messages, or only forged ones.
-    Checksums,
-    Authentication,
+    Other(Guarantee),
 }
 
 impl LostGuarantee {
@@ -46,22 +40,18 @@ pub(super) fn lost(old: &SavedTable, new: &SavedTable) -> Vec<LostGuarantee> {
             groups[0].iter().filter(|old| pair.old.map_or(old.is_like(pair.new), |own| own.name == old.name));
         lacks(pair.new, new) && !before.any(|clients| lacks(clients, old))
     };
+    let reads_stale = |clients: &Clients, plan: &Plan| reads_locally(clients.mix, clients.local_reads, plan);
+    let writes_twice = |clients: &Clients, plan: &Plan| may_apply_twice(clients.mix, plan);
     if !lost.iter().any(LostGuarantee::is_of_reads) {
-        let stale = pairs.iter().filter(|pair| loses(pair, reads_locally));
+        let stale = pairs.iter().filter(|pair| loses(pair, reads_stale));
         lost.extend(stale.map(|pair| LostGuarantee::ReadsOfGroup(pair.new.name)));
     }
-    if pairs.iter().any(|pair| loses(pair, may_apply_twice)) {
-        lost.push(LostGuarantee::AtMostOnce);
+    if pairs.iter().any(|pair| loses(pair, writes_twice)) {
+        lost.push(LostGuarantee::Other(Guarantee::AtMostOnce));
     }
-    if new.extras.raft.vote_ignores_logs && !old.extras.raft.vote_ignores_logs {
-        lost.push(LostGuarantee::LogCheck);
-    }
-    match (&old.cluster.integrity, &new.cluster.integrity) {
-        (Integrity::Unchecked, _) | (Integrity::Crc32c, Integrity::Crc32c) => {}
-        (_, Integrity::Unchecked) => lost.push(LostGuarantee::Checksums),
-        (_, Integrity::Crc32c) => lost.push(LostGuarantee::Authentication),
-        _ => {}
-    }
+
+    let of_cluster = Guarantees::of_cluster(new).given_up([&Guarantees::of_cluster(old)]);
+    lost.extend(of_cluster.into_iter().map(LostGuarantee::Other));
     lost
 }
 
@@ -80,16 +70,4 @@ fn of_reads(old: &SavedTable, new: &SavedTable) -> Option<LostGuarantee> {
         .filter(was_current);
     let reads = rows.filter_map(|row| row.stale_reads.as_ref()).max()?;
     Some(LostGuarantee::CurrentReads(reads.why.clone()))
-}
-
-fn reads_locally(clients: &Clients, plan: &Plan) -> bool {
-    clients.mix.get > 0 && (clients.local_reads || plan.cluster.raft.reads.by == ReadBy::Local)
-}
-
-fn may_apply_twice(clients: &Clients, plan: &Plan) -> bool {
-    let repeats = plan
-        .clients
-        .as_ref()
-        .is_some_and(|all| all.retry_after.is_some_and(|wait| wait < all.timeout) && all.sessions.is_none());
-    repeats && (clients.mix.put > 0 || clients.mix.cas > 0)
 }

@@ -5,6 +5,7 @@ use super::difference::Outcome;
 use super::guarantees::LostGuarantee;
 use super::rounds::{Effort, Rounds};
 use crate::experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
+use crate::experiment::guarantees::Guarantee;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::examples::{ExampleRow, edited_table, goal, id, row, table, testbed};
 use crate::fuzz::failure_modes::version::Version;
@@ -327,10 +328,20 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
             LostGuarantee::Layout(LayoutLoss::NewWitness),
         ),
         ("expect:", &spread, &together, LostGuarantee::Layout(LayoutLoss::Site("a".into()))),
-        ("count: 4", &format!("{retrying}, sessions: true"), retrying, LostGuarantee::AtMostOnce),
-        ("voters: 3", "voters: 3", "voters: 3, integrity: Unchecked", LostGuarantee::Checksums),
-        ("raft: (", "raft: (", "raft: (vote_ignores_logs: true, ", LostGuarantee::LogCheck),
-        ("voters: 3", hmac, "voters: 3", LostGuarantee::Authentication),
+        (
+            "count: 4",
+            &format!("{retrying}, sessions: true"),
+            retrying,
+            LostGuarantee::Other(Guarantee::AtMostOnce),
+        ),
+        (
+            "voters: 3",
+            "voters: 3",
+            "voters: 3, integrity: Unchecked",
+            LostGuarantee::Other(Guarantee::Checksums),
+        ),
+        ("raft: (", "raft: (", "raft: (vote_ignores_logs: true, ", LostGuarantee::Other(Guarantee::LogCheck)),
+        ("voters: 3", hmac, "voters: 3", LostGuarantee::Other(Guarantee::Authentication)),
     ] {
         let [strong, weak] = [strong, weak].map(|value| edited_table(&[[setting, value]], &[]));
         let weakened = Difference::new(&strong, &weak, 0.0);

@@ -180,12 +180,7 @@ impl fmt::Display for LostGuarantee {
             Self::Layout(LayoutLoss::Site(name)) => {
                 write!(f, "The loss of site {name} now stops the cluster")
             }
-            Self::AtMostOnce => {
-                f.write_str("A write may now take effect twice: clients retry without `sessions`")
-            }
-            Self::LogCheck => f.write_str("Acknowledged writes may now be lost: votes ignore logs"),
-            Self::Checksums => f.write_str("Nodes now believe corrupted messages"),
-            Self::Authentication => f.write_str("Nodes now believe forged messages"),
+            Self::Other(guarantee) => write!(f, "The cluster now {}", guarantee.risk()[0]),
         }
     }
 }

@@ -73,7 +73,7 @@ struct Row {
 impl Row {
     /// What the ranking takes of it, as one of these `sides`.
     fn combination(&self, sides: &[&Trials]) -> Combination {
-        let mut combination = Combination::of_runs(&self.trials, sides, self.setup);
+        let mut combination = Combination::of_runs(&self.trials, sides, self.setup.clone());
         if self.trials.failed() > 0 && !self.has_failed {
             combination.meets_goal = combination.meets_goal.map(|_| true);
         }
@@ -231,8 +231,7 @@ impl SideBySide {
     fn served_loads(&self, page: &mut Page<'_>) {
         if has_enough_seeds(self.fewest_runs()) {
             let named = |row: &Row| Combination { values: vec![row.name.clone()], ..row.combination(&[]) };
-            let sweep =
-                Sweep { fields: vec![String::new()], combinations: self.rows.iter().map(named).collect() };
+            let sweep = Sweep::new(vec![String::new()], self.rows.iter().map(named).collect());
             served_loads(&sweep)
                 .iter()
                 .for_each(|loads| page.paragraph(&sentence(loads, &sweep), Style::new()));

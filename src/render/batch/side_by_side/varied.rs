@@ -19,10 +19,10 @@ impl SideBySide {
             capacity: self.capacity(row),
             ..row.combination(&sides)
         };
-        let sweep = Sweep {
-            fields: self.varied[0].iter().map(|one| one.name.clone()).collect(),
-            combinations: self.rows.iter().zip(&self.varied).map(combination).collect(),
-        };
+        let sweep = Sweep::new(
+            self.varied[0].iter().map(|one| one.name.clone()).collect(),
+            self.rows.iter().zip(&self.varied).map(combination).collect(),
+        );
         SweepReport::new(self.scenario.clone(), sweep)
     }
 

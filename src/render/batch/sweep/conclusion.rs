@@ -4,12 +4,14 @@ use super::{label, short_name};
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, FAILOVER, MISSED_GOAL, SPLIT_ELECTIONS, TIME_WITH_SERVICE, Unit,
 };
-use crate::experiment::ranking::{Advantage, Choice, Combination, Sweep, SweepConclusion};
+use crate::experiment::ranking::{Advantage, Checked, Choice, Combination, Sweep, SweepConclusion};
 use crate::experiment::{FEWEST, Metric, Wish};
 use squall_judges::report::format::{count, counted};
 
 /// A list in a sentence names this many items.
 const NAMED: usize = 3;
+
+const MEETS_GOAL: [&str; 2] = ["meets the goal", "meet the goal"];
 
 pub(crate) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
     let name = |combination: usize| label(sweep, combination, |_| true);
@@ -26,7 +28,18 @@ pub(crate) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
         SweepConclusion::Loads { served, overloaded } => loads(served, overloaded, sweep),
         SweepConclusion::Unsafe { ref combinations, is_allowed } => {
             let allowed = if is_allowed { ", as the scenario allows" } else { "" };
-            format!("Safety rules broke with {}{allowed}.", names(combinations))
+            let with = if sweep.fields.is_empty() {
+                String::new()
+            } else {
+                format!(" with {}", names(combinations))
+            };
+            format!("Safety rules broke{with}{allowed}.")
+        }
+        SweepConclusion::GivesUp { ref combinations, guarantee, is_faster } => {
+            let faster = if is_faster { ["is faster, but ", "are faster, but "] } else { [""; 2] };
+            let [singular, plural] = [0, 1].map(|form| format!("{}{}", faster[form], guarantee.risk()[form]));
+            let all = Vec::from_iter(0..sweep.combinations.len());
+            format!("{}.", clause(combinations, &all, [&singular, &plural], sweep))
         }
         SweepConclusion::Refused(ref all) => {
             let refused = sweep[all[0]].setup.refused.expect("these timers are refused");
@@ -51,25 +64,11 @@ pub(crate) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
 
 /// Which values are fit for use, and which of them is best.
 fn answer(Choice { among, fit, best }: &Choice, sweep: &Sweep) -> String {
-    let varies =
-        |field: usize| among.iter().any(|&one| sweep[one].values[field] != sweep[among[0]].values[field]);
-    let names = |some: &[usize]| {
-        // One name does for all combinations that have a value.
-        let shares = |field: usize, one: usize| sweep[one].values[field] == sweep[some[0]].values[field];
-        let stands_for_them =
-            |&field: &usize| among.iter().all(|one| shares(field, *one) == some.contains(one));
-        match (0..sweep.fields.len()).filter(|field| varies(*field)).find(stands_for_them) {
-            Some(field) => vec![label(sweep, some[0], |other| other == field)],
-            None => some.iter().map(|&one| label(sweep, one, varies)).collect(),
-        }
-    };
-    let clause = |some: &[usize], [singular, plural]: [&str; 2]| match names(some) {
-        names if names.len() == 1 => format!("{} {singular}", names[0]),
-        names => format!("{} {plural}", enumerated(names)),
-    };
+    let varies = |field: usize| varies(field, among, sweep);
+    let clause = |some: &[usize], forms: [&str; 2]| clause(some, among, forms, sweep);
     let are_best = |best: &[usize]| clause(best, ["is best", "are best"]);
 
-    let [singular, plural] = demands(among.iter().map(|&one| &sweep[one]));
+    let [singular, plural] = demands(among.iter().map(|&one| &sweep[one]), sweep.checked);
     let opening = match (fit.len(), among.len()) {
         _ if singular.is_empty() => None,
         (0, _) => Some(format!("no value {singular}")),
@@ -92,10 +91,18 @@ fn answer(Choice { among, fit, best }: &Choice, sweep: &Sweep) -> String {
         (Some(opening), Some([])) if fit.is_empty() => format!("{opening}, and none is clearly better"),
         (Some(opening), Some([])) => format!("{opening}, with no clear difference in service"),
         (Some(opening), Some(best)) if fit.is_empty() => {
-            format!("{opening}; apart from that, {}", are_best(best))
+            let flaw = if singular == MEETS_GOAL[0] { "that" } else { "the goal" };
+            format!("{opening}; apart from {flaw}, {}", are_best(best))
         }
         (Some(opening), Some(best)) => format!("{opening}, and {}", are_best(best)),
     };
+
+    let text = text
+        + match sweep.checked {
+            Checked::Never => ", but safety was not checked",
+            Checked::UntilElection => " as far as the election goes; the runs end too early to check safety",
+            Checked::Throughout => "",
+        };
 
     // A field's name keeps its small letter.
     let begins_with_field = sweep.fields.iter().any(|field| text.starts_with(&format!("{field}=")));
@@ -108,13 +115,39 @@ fn answer(Choice { among, fit, best }: &Choice, sweep: &Sweep) -> String {
     }
 }
 
+/// Whether these combinations differ in a field.
+fn varies(field: usize, among: &[usize], sweep: &Sweep) -> bool {
+    among.iter().any(|&one| sweep[one].values[field] != sweep[among[0]].values[field])
+}
+
+/// The names of `some` combinations `among` others, and the fitting form of what is said of them.
+fn clause(some: &[usize], among: &[usize], [singular, plural]: [&str; 2], sweep: &Sweep) -> String {
+    let varied = Vec::from_iter((0..sweep.fields.len()).filter(|&field| varies(field, among, sweep)));
+
+    // One name does for all combinations that have a value.
+    let shares = |field: usize, one: usize| sweep[one].values[field] == sweep[some[0]].values[field];
+    let stands_for_them =
+        |&&field: &&usize| among.iter().all(|one| shares(field, *one) == some.contains(one));
+    let names = match varied.iter().find(stands_for_them) {
+        Some(&field) => vec![label(sweep, some[0], |other| other == field)],
+        None => some.iter().map(|&one| label(sweep, one, |field| varied.contains(&field))).collect(),
+    };
+    let form = if names.len() == 1 { singular } else { plural };
+    format!("{} {form}", enumerated(names))
+}
+
 /// What a value has to be or do to be fit, in the singular and the plural; empty if nothing is in question.
-fn demands<'a>(among: impl Iterator<Item = &'a Combination> + Clone) -> [String; 2] {
+fn demands<'a>(among: impl Iterator<Item = &'a Combination> + Clone, checked: Checked) -> [String; 2] {
     let any = |has_it: fn(&Combination) -> bool| among.clone().any(has_it);
+    let safe = if checked == Checked::Throughout { ["is safe", "are safe"] } else { ["broke no rule"; 2] };
     let demands = [
-        (any(Combination::is_unsafe), ["is safe", "are safe"]),
+        (any(Combination::is_unsafe), safe),
+        (
+            any(|one| !one.is_unsafe() && !one.given_up.is_empty()),
+            ["keeps all guarantees", "keep all guarantees"],
+        ),
         (any(|one| one.setup.refused.is_some()), ["has valid timers", "have valid timers"]),
-        (any(|one| one.meets_goal.is_some()), ["meets the goal", "meet the goal"]),
+        (any(|one| one.meets_goal.is_some()), MEETS_GOAL),
     ];
     [0, 1].map(|form| {
         enumerated(

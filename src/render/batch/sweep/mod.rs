@@ -46,7 +46,7 @@ pub(crate) struct SweepReport {
     differing: Vec<Metric>,
     /// Those by which the conclusion chooses, which a table always has.
     cited: Vec<Metric>,
-    sentences: Vec<String>,
+    pub(crate) sentences: Vec<String>,
 }
 
 impl SweepReport {
@@ -130,6 +130,8 @@ impl Serialize for Combination {
         let cell = json!({
             "values": self.values,
             "meets_goal": self.meets_goal,
+            "unsafe": self.is_unsafe(),
+            "gives_up": self.given_up,
             "refused_by": self.setup.refused.map(|refused| refused.system.name()),
             "capacity_per_s": self.capacity,
             "metrics": metrics,

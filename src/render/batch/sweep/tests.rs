@@ -8,7 +8,7 @@ use crate::experiment::metric::{
     TIME_WITH_SERVICE, UNFINISHED_FAILOVERS, UNSAFE_RUNS,
 };
 use crate::experiment::ranking::tests::{NONE, etcd_refusal, table};
-use crate::experiment::ranking::{Sweep, differing_metrics};
+use crate::experiment::ranking::{Checked, Sweep, differing_metrics};
 use crate::render::page::{FILED, Form, Page};
 
 const TIE: &str = "No clear difference in service between the values of a.";
@@ -131,6 +131,44 @@ fn unsafe_values_and_refused_timers_are_named_after_the_answer() {
     let mut timers = line(DOWNTIME, &[100.0, 900.0]);
     timers.combinations[0].setup.refused = etcd_refusal();
     begins(timers, "Only a=1 has valid timers. etcd refuses the timers of a=0: its election timeout");
+}
+
+const LOCAL: [&str; 2] = ["raft: (read: Local)", ""];
+const RETRYING: [&str; 2] = ["", r#"retry_after: "100ms""#];
+const USUAL: [&str; 2] = ["", ""];
+
+#[test]
+fn a_value_that_gives_up_a_guarantee_is_named_with_its_risk_and_is_not_best() {
+    let sweep = |settings| line(MEAN_LATENCY, &[1.0, 10.0, 20.0]).with_settings(settings);
+    begins(
+        sweep(&[LOCAL, USUAL, USUAL]),
+        "Only a=1 and a=2 keep all guarantees, and a=1 is best. a=0 is faster, but may read stale values. a=1 has",
+    );
+    says(sweep(&[USUAL, LOCAL, LOCAL]), "Only a=0 keeps all guarantees. a=1 and a=2 may read stale values.");
+    begins(sweep(&[LOCAL; 3]), "a=0 is best.");
+    begins(
+        sweep(&[LOCAL, RETRYING, LOCAL]),
+        "No value keeps all guarantees. a=0 and a=2 may read stale values. a=1 may",
+    );
+
+    begins(
+        line(MISSED_GOAL, &[0.0, 100.0]).with_settings(&[LOCAL, USUAL]),
+        "No value keeps all guarantees and meets the goal; apart from the goal, a=1 is best.",
+    );
+    begins(
+        grid([2, 2]).with_settings(&[LOCAL, LOCAL, RETRYING, USUAL]),
+        "Only a=1, b=1 keeps all guarantees. a=0 may read stale values. a=1, b=0 may apply a write twice",
+    );
+}
+
+#[test]
+fn runs_that_end_early_call_nothing_safe_and_say_so_beside_the_best() {
+    let early = |sweep| Sweep { checked: Checked::UntilElection, ..sweep };
+    begins(
+        early(line(FAILOVER, &[200.0, 900.0])),
+        "a=0 is best as far as the election goes; the runs end too early to check safety.",
+    );
+    begins(early(line(UNSAFE_RUNS, &[100.0, 0.0])), "Only a=1 broke no rule as far as the election goes;");
 }
 
 #[test]
