@@ -44,7 +44,7 @@ fn check(text: &str, totals: &mut Totals) {
         let id = row(result["name"].as_str().expect("a name"));
         if result["failed"] != 0 {
             totals.failing_rows += 1;
-        } else if result["assumed"] == false && id != RowId::TwoFaults {
+        } else if result["assumed"] == false && ![RowId::TwoFaults, RowId::AsWritten].contains(&id) {
             totals.passing_rows += 1;
             totals.thinned_rows += u64::from(result["thin_runs"] != 0);
             totals.lost_weaknesses += u64::from(fails_often(id, &testbed(text)));

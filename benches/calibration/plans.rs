@@ -81,7 +81,8 @@ fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
 
     // A pair may fail by one of its faults alone, which does not count for its row.
     let has_weak_mode = rows(&plan["remaining"]).next().is_some();
-    for cured in rows(&plan["cured"]).filter(|row| *row != RowId::TwoFaults || !has_weak_mode) {
+    let drawn = rows(&plan["cured"]).filter(|row| *row != RowId::AsWritten);
+    for cured in drawn.filter(|row| *row != RowId::TwoFaults || !has_weak_mode) {
         totals.cured_rows += 1;
         let failed = failed_runs(cured, &testbed(harmed), &testbed(planned));
         if failed * 10 > FURTHER_RUNS {

@@ -14,7 +14,7 @@ use crate::fuzz::campaign::{
     Campaign, Findings, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::fuzz::failure_modes::{TableReport, follow_up};
+use crate::fuzz::failure_modes::{TableReport, follow_up, run_as_written};
 use crate::render::page::Detail;
 use crate::system::build;
 use crate::system::files::kinds::Kind;
@@ -161,7 +161,8 @@ fn merge_table(
     let folder = arguments.out.as_deref().filter(|_| can_repeat);
     arguments.gate.register_outputs(folder, output)?;
     plan.events = header.events;
-    let testbed = Testbed::new(&plan, &header.text, header.recover_within);
+    let mut testbed = Testbed::new(&plan, &header.text, header.recover_within);
+    testbed.may_lack_rows = !can_repeat;
     let baseline = arguments.gate.baseline(&testbed, &header.named, output)?;
     if arguments.gate.option_for_baseline().is_some() && !can_repeat {
         return Err(Failure::bad_input(
@@ -169,7 +170,14 @@ fn merge_table(
         ));
     }
 
+    // Shards leave the file as it is written to this command: running it on one machine is enough.
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     let mut table = Table::default();
+    if let Some(first) = header.ranges().first().filter(|_| can_repeat) {
+        let count = header.ranges().iter().map(|seeds| seeds.end.saturating_sub(seeds.start)).sum();
+        run_as_written(&mut table, &testbed, first.start, count, &runner);
+    }
+
     let add = |sample: Sample, line: &str| {
         Sample::outcome_in(line).map(|outcome| table.add_observed(sample.seed, sample.digest, outcome))
     };
@@ -177,7 +185,6 @@ fn merge_table(
         return Ok(Status::Nondeterministic);
     };
 
-    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     if can_repeat {
         follow_up(&mut table, &testbed, &runner);
     }

@@ -61,7 +61,7 @@ pub(super) struct Arguments {
     chosen: Chosen,
     #[command(flatten)]
     gate: table::TableOptions,
-    /// Test only these failure modes, separated by commas.
+    /// Test only these failure modes, separated by commas. They then share all of --seeds.
     #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = table::mode)]
     #[arg(conflicts_with_all = ["save_baseline", "shard", "shards"])]
     only: Vec<RowId>,
@@ -160,7 +160,7 @@ Examples:
   squall fuzz --seeds 0..1000000 --shard 2/4 --out results; squall merge results
 
 With a scenario, its cluster, network and clients stay, its faults are replaced, and its expectations are the goal. \
-The answer is a table of failure modes, and a plan: the changes to your file that proved to help.
+The answer is a table of failure modes, with a row for the file as it is written, and a plan: the changes to your file that proved to help.
 
 With a profile, the smallest run of each distinct failure is saved as a finding. \
 The scenarios in your folder scenarios/regressions are run first, each finding with its own implementation. One that fails makes the command fail. \

@@ -42,6 +42,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let text = &text_of(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
     let mut testbed = Testbed::new(&scenario.plan, text, arguments.recover_within);
     testbed.only.clone_from(&arguments.only);
+    testbed.may_lack_rows = arguments.is_shard();
     refuse_untestable(&testbed, file).map_err(refuse)?;
     let seeds = arguments.chosen_seeds(testbed.seeds_for_all())?;
 
@@ -147,7 +148,7 @@ pub(super) fn refuse_untestable(testbed: &Testbed, file: &str) -> Result<(), Fai
         )));
     }
 
-    let Some(row) = testbed.only.iter().find(|row| testbed.tests_of(**row).is_empty()) else { return Ok(()) };
+    let Some(row) = testbed.only.iter().find(|row| !testbed.can_test(**row)) else { return Ok(()) };
     let lacking = not_tested(testbed, &[]).into_iter().find(|one| one.name == row.name());
     let (needs, help) = match lacking {
         Some(lacking) => {

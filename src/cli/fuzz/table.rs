@@ -144,7 +144,9 @@ impl TableOptions {
     }
 
     fn refuse_to_replace_other_baseline(&self, testbed: &Testbed) -> Result<(), Failure> {
-        let Some(path) = self.save_baseline.as_ref().filter(|path| path.is_file()) else { return Ok(()) };
+        // A baseline that is updated in place is replaced only if it passes the comparison.
+        let replaced = self.save_baseline.as_ref().filter(|_| self.save_baseline != self.baseline);
+        let Some(path) = replaced.filter(|path| path.is_file()) else { return Ok(()) };
         let text = read_text(path, files::LONGEST_REPORT, "baseline").unwrap_or_default();
         match SavedTable::parse(&text) {
             Ok(Some(earlier)) if !earlier.is_for(testbed) => Err(Failure::bad_input(format!(

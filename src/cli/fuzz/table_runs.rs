@@ -11,7 +11,7 @@ use crate::system::files;
 use crate::system::stopwatch::Stopwatch;
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{
-    Excuses, NumberedRun, RowId, SeedRun, Table, Testbed, Workers, has_use_for, shows_weakness, usual_runs,
+    Excuses, NumberedRun, RowId, RunRequest, SeedRun, Table, Testbed, Workers, shows_weakness, usual_runs,
 };
 use squall_fuzzer::runner::{FileError, Progress};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -39,7 +39,7 @@ pub(super) struct TableRuns<'a> {
     first_round: usize,
     /// Whether a run has failed in a way that the user does not accept.
     needs_plan: bool,
-    /// The number of runs in the table, and of those that show a weakness.
+    /// The number of drawn runs in the rows of the table, and of all runs that show a weakness.
     runs: usize,
     failed: u64,
     /// Whether it stopped while seeds were left.
@@ -93,17 +93,18 @@ impl<'a> TableRuns<'a> {
         let planned = (arguments.has_end() && !is_adaptive).then_some(left);
         let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
 
-        let first_round = (0..seeds.count().min(testbed.seeds_per_round())).map(|number| seeds.nth(number));
-        self.first_round = first_round.filter(|seed| has_use_for(testbed, *seed, first)).count();
+        let tests = RowId::all().flat_map(|row| testbed.tests_of(row)).count();
+        self.first_round = (tests as u64).min(seeds.count()) as usize;
 
         let mut work = |made: &AtomicU64| {
             let mut workers = Watched { runs: self, progress: progress.as_ref(), made };
             if is_adaptive {
                 table.fill(testbed, &|table| table.next_runs(testbed, first), &mut workers);
+            } else if arguments.is_shard() {
+                let nth = |number| RunRequest::full(seeds.nth(done + number));
+                table.run_numbered(testbed, left, &nth, &mut workers);
             } else {
-                let nth =
-                    |number| Some(seeds.nth(done + number)).filter(|seed| has_use_for(testbed, *seed, first));
-                table.run_seeds(testbed, left, &nth, &mut workers);
+                table.run_seeds(testbed, seeds.range.clone(), &mut workers);
             }
         };
 
@@ -175,34 +176,32 @@ impl<'a> TableRuns<'a> {
         }
 
         let is_weak = shows_weakness(observation);
-        self.runs += 1;
+        self.runs +=
+            usize::from(observation.row != RowId::AsWritten && self.testbed.is_asked(observation.row));
         self.failed += u64::from(is_weak);
         self.needs_plan |= is_weak && !self.excuses.accept_run(observation);
         self.since_last_run = Stopwatch::start();
     }
 
-    /// Names the row of the last run, if that is the first to fail it. Only the gate knows what is news since
+    /// Names the row of a failed run, if that is the first to fail it. Only the gate knows what is news since
     /// a baseline.
-    fn tell_weakness(&mut self, table: &Table, progress: &Progress) {
-        let Some((seed, run)) = table.runs.last().filter(|(_, run)| shows_weakness(run)) else {
-            return;
-        };
-        let looks = self.looks.iter().filter(|(row, _)| *row == run.row).count();
+    fn tell_weakness(&mut self, (id, seed): (RowId, u64), table: &Table, progress: &Progress) {
+        let looks = self.looks.iter().filter(|(row, _)| *row == id).count();
 
         // A pair stops counting once one of its modes fails alone.
-        if run.row == RowId::TwoFaults
+        if id == RowId::TwoFaults
             || self.arguments.gate.has_baseline()
-            || self.looks.contains(&(run.row, true))
+            || self.looks.contains(&(id, true))
             || looks >= LOOKS_AT_ROW
         {
             return;
         }
 
         let rows = table.rows(self.testbed, &self.excuses);
-        let fails = rows.iter().any(|row| row.id == run.row && row.fails_the_table());
-        self.looks.push((run.row, fails));
+        let fails = rows.iter().any(|row| row.id == id && row.fails_the_table());
+        self.looks.push((id, fails));
         if fails {
-            progress.suspend(|| self.output.diagnose(&format!("found: {} fails with seed {seed}", run.row)));
+            progress.suspend(|| self.output.diagnose(&format!("found: {id} fails with seed {seed}")));
         }
     }
 
@@ -228,17 +227,18 @@ impl Workers for Watched<'_, '_> {
         let Self { runs, progress, made } = self;
         let counted_run = |number| {
             let run = run(number);
-            made.fetch_add(run.as_ref().is_none_or(|run| !run.observation.is_thin).into(), Ordering::Relaxed);
+            made.fetch_add((!run.observation.is_thin).into(), Ordering::Relaxed);
             run
         };
 
         let mut left = count;
         runs.runner.for_runs_like(&runs.testbed.plan).in_order(count, counted_run, |_, run| {
             left -= 1;
-            if let Some(run) = run {
-                runs.note(&run);
-                table.add(run);
-                progress.iter().for_each(|progress| runs.tell_weakness(table, progress));
+            let failed = shows_weakness(&run.observation).then_some((run.observation.row, run.seed));
+            runs.note(&run);
+            table.add(run);
+            if let Some((failed, progress)) = failed.zip(*progress) {
+                runs.tell_weakness(failed, table, progress);
             }
             progress.iter().for_each(|progress| progress.step());
             files::go_on_unless(runs.is_over() || runs.written.is_err())

@@ -38,7 +38,7 @@ pub(super) fn findings(rows: &[Row], planning: &Planning) -> Vec<Finding> {
     let way = |row: &Row| {
         let demands = row.failures.missed.iter().map(|missed| missed.demand.clone());
         let missed = demands.max().filter(|_| row.verdict() == RunVerdict::Expectation);
-        let stands_alone = row.is_calm() || row.id.is_about_layout();
+        let stands_alone = row.is_calm() || row.is_as_written() || row.id.is_about_layout();
         plan_for(row).is_none().then(|| (row.verdict(), missed, stands_alone.then_some(row.id)))
     };
 

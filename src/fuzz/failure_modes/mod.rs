@@ -27,4 +27,4 @@ pub(crate) use gate::{Difference, Gate};
 pub(crate) use report::TableReport;
 pub(crate) use saved::SavedTable;
 pub(crate) use variants::Variants;
-pub(crate) use workers::follow_up;
+pub(crate) use workers::{follow_up, run_as_written};

@@ -4,7 +4,7 @@ use super::TableReport;
 use super::text::time;
 use crate::experiment::FEWEST;
 use squall_core::plan::Expectation;
-use squall_fuzzer::failure_modes::{Course, Family, Row, RowId, StaleReads, Standing, Testbed};
+use squall_fuzzer::failure_modes::{Course, Family, Row, RowId, StaleReads, Standing};
 use squall_judges::report::format::{at_most, count, counted};
 use std::collections::BTreeSet;
 
@@ -107,9 +107,16 @@ impl TableReport<'_> {
     pub(super) fn without_verdict(&self) -> Option<String> {
         let rows = Vec::from_iter(self.rows.iter().filter(|row| row.standing == Standing::Untested));
         let first = rows.first()?;
+        if let Some(file) = rows.iter().find(|row| row.is_as_written()).filter(|_| rows.len() == 1) {
+            return Some(format!(
+                "No verdict in {}: {}.",
+                file.id,
+                file.reason.as_deref().unwrap_or_default()
+            ));
+        }
         Some(format!(
             "No verdict in {}, such as {} ({}).",
-            counted(rows.len() as u64, "failure mode"),
+            counted(rows.iter().filter(|row| !row.is_as_written()).count() as u64, "failure mode"),
             first.id,
             first.failure()
         ))
@@ -119,7 +126,7 @@ impl TableReport<'_> {
         let cost =
             self.testbed.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
         Some(format!(
-            "* This failure mode assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
+            "* This failure mode assumes that a node handles {} messages a second, so it fails only if the cluster is unsafe or never recovers. Set `cluster.host.cost_per_frame` to apply your goal.",
             count(1_000_000_000 / cost.nanos())
         ))
     }
@@ -225,14 +232,10 @@ impl TableReport<'_> {
         Some(format!("The worst run of {} had {first}, and then {second}.", row.id))
     }
 
-    /// The parts of the user's file that no run has.
+    /// The expectations that no drawn run has to meet.
     pub(super) fn left_out(&self) -> Option<String> {
-        let Testbed { own_faults, goal, .. } = self.testbed;
-        let faults = (*own_faults > 0).then(|| counted(*own_faults as u64, "fault"));
-        let parts = Vec::from_iter(faults.into_iter().chain(goal.left_out.iter().cloned()));
-        (!parts.is_empty()).then(|| {
-            format!("The table ignores part of your file: {}. `squall run` uses all of it.", parts.join("; "))
-        })
+        let left_out = &self.testbed.goal.left_out;
+        (!left_out.is_empty()).then(|| format!("Only {} checks {}.", RowId::AsWritten, left_out.join("; ")))
     }
 
     /// Why an overload among these rows may have an outage that the goal does not allow.
@@ -323,7 +326,7 @@ fn joined(parts: &[String]) -> String {
 
 /// Whether a row is one of the failure modes that the headline counts. All other counts agree with that.
 pub(super) fn is_counted(row: &Row) -> bool {
-    !row.is_calm() && !row.only_informs()
+    !row.is_calm() && !row.is_as_written() && !row.only_informs()
 }
 
 /// The name of a row, with a mark if it rests on an assumption.

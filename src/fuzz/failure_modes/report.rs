@@ -21,7 +21,7 @@ use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_fuzzer::failure_modes::{
     Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Table, Testbed,
-    not_tested, shows_weakness, verdict_of_table,
+    not_tested, verdict_of_table,
 };
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
 use std::fs;
@@ -68,8 +68,6 @@ pub(crate) struct TableReport<'a> {
     #[serde(skip)]
     pub(super) testbed: &'a Testbed,
     #[serde(skip)]
-    pub(super) total: Total,
-    #[serde(skip)]
     excuses: Excuses,
     /// The rows of `--accept`.
     #[serde(skip)]
@@ -100,11 +98,8 @@ impl<'a> TableReport<'a> {
             difference.filter(|difference| !difference.is_complete).map(|_| "the comparison needs more time");
 
         // With `--only`, runs without a fault still show the normal service, but are not judged.
-        let failed = table.runs.iter().filter(|(_, run)| testbed.is_asked(run.row) && shows_weakness(run));
-        let (runs, digest) = (table.runs.len() as u64, table.digest);
-        let total = Total { runs, failed: failed.count() as u64, digest, ..Total::default() };
-
-        let rows = table.rows(testbed, &excuses);
+        let runs = table.all_runs().filter(|(_, run)| testbed.is_asked(run.row)).count() as u64;
+        let (rows, digest) = (table.rows(testbed, &excuses), table.digest);
         Self {
             scenario: &testbed.plan.name,
             implementation: testbed.plan.cluster.implementation.name(),
@@ -127,7 +122,6 @@ impl<'a> TableReport<'a> {
             not_tested: all_not_tested(testbed, &rows),
             rows,
             testbed,
-            total,
             excuses,
             accepted: accepted.into(),
             table,
@@ -172,6 +166,13 @@ impl<'a> TableReport<'a> {
             self.findings = findings(&self.rows, &self.planning);
         }
         Ok(())
+    }
+
+    /// The sums of its rows, for the last lines.
+    pub(super) fn total(&self) -> Total {
+        let sum = |figure: fn(&Row) -> u64| self.rows.iter().map(figure).sum();
+        let (runs, failed) = (sum(|row| row.runs), sum(|row| row.failed));
+        Total { runs, failed, verdict: self.verdict, digest: self.digest, ..Total::default() }
     }
 
     /// Notes that another version has made the runs.

@@ -24,6 +24,9 @@ pub(crate) struct SavedTable {
     pub(super) implementation: String,
     pub(crate) incomplete: Option<String>,
     pub(super) goal: Vec<String>,
+    /// All expectations of its scenario, which the row `as-written` has to meet.
+    #[serde(skip)]
+    pub(super) written: Vec<String>,
     pub(super) long_fault_ns: u64,
     /// None in tables of version 0.1.11.
     pub(super) origin: Option<Origin>,
@@ -67,6 +70,7 @@ impl SavedTable {
             implementation: testbed.plan.cluster.implementation.name().into(),
             incomplete: None,
             goal: testbed.goal.kept.clone(),
+            written: testbed.goal.written.clone(),
             long_fault_ns: testbed.schedule.long().nanos(),
             origin: Some(Origin::new(testbed)),
             rows: rows.to_vec(),
@@ -101,7 +105,7 @@ impl SavedTable {
         };
 
         table.version = Version::of_file(&table.rows, table.origin.as_ref().map(|origin| &*origin.version));
-        table.testbed = table.read_testbed();
+        table.set_testbed(table.read_testbed());
         if table.rows.is_empty() && table.repeatable().is_none() {
             return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
         }
@@ -111,6 +115,11 @@ impl SavedTable {
             Some(row) => Err(damaged(format!("{} fails {} of {} runs", row.id, failed(row), row.runs))),
             None => Ok(Some(table)),
         }
+    }
+
+    pub(super) fn set_testbed(&mut self, testbed: Option<Testbed>) {
+        self.written = testbed.as_ref().map_or(Vec::new(), |testbed| testbed.goal.written.clone());
+        self.testbed = testbed;
     }
 
     /// A file starts no software of the user's, so Squall's Raft stands in to read the settings for that.
@@ -148,9 +157,14 @@ impl SavedTable {
         changes
     }
 
-    /// Whether it is about the scenario and the implementation of a testbed.
+    /// Whether it is about the implementation of a testbed, and about its scenario under any name.
     pub(crate) fn is_for(&self, testbed: &Testbed) -> bool {
-        self.scenario == testbed.plan.name
+        let is_renamed = || {
+            let implementation = testbed.plan.cluster.implementation;
+            let own = self.origin.as_ref().and_then(|origin| testbed.variant(&origin.text, implementation));
+            own.is_some_and(|own| own.runs_like(testbed))
+        };
+        (self.scenario == testbed.plan.name || is_renamed())
             && self.implementation == testbed.plan.cluster.implementation.name()
     }
 
@@ -176,7 +190,8 @@ impl SavedTable {
         match demand {
             Demand::Goal(text) | Demand::ColdStart(text) => self.goal.contains(text),
             Demand::Unnamed | Demand::UnnamedColdStart => self.has_goal_of(other),
-            Demand::Quorum | Demand::Recovery | Demand::CatchUp => true,
+            Demand::Written(text) => self.written.contains(text),
+            Demand::Quorum | Demand::Recovery | Demand::CatchUp | Demand::LateRecovery => true,
         }
     }
 
@@ -216,7 +231,7 @@ impl SavedTable {
     /// Whether each mode that its cluster allows has runs.
     pub(super) fn has_all_rows(&self) -> bool {
         let mut lacking = RowId::all().filter(|row| *row != RowId::TwoFaults && self.row(*row).is_none());
-        self.testbed.as_ref().is_some_and(|testbed| lacking.all(|row| testbed.tests_of(row).is_empty()))
+        self.testbed.as_ref().is_some_and(|testbed| lacking.all(|row| !testbed.can_test(row)))
     }
 
     pub(super) fn row(&self, id: RowId) -> Option<&Row> {

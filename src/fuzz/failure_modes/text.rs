@@ -9,13 +9,12 @@ use super::notes::{
 use super::page::Content;
 use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
-use crate::experiment::verdict::Total;
 use crate::render::page::{
     BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks, capitalised,
 };
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_fuzzer::failure_modes::{Course, Row, RowId};
+use squall_fuzzer::failure_modes::{Course, Row, RowId, Standing};
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
 use std::collections::BTreeMap;
@@ -88,7 +87,7 @@ impl TableReport<'_> {
         html.iter().for_each(|file| page.copyable("the page", &shell_word(&file.to_string_lossy())));
 
         let words = Some(self.verdict_words());
-        page.text + &Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form)
+        page.text + &self.total().render_as(words.as_deref(), form)
     }
 
     /// The title and the content of a page.
@@ -199,7 +198,7 @@ impl TableReport<'_> {
         };
 
         // This may be that replay.
-        if self.table.runs.len() > 1 {
+        if self.total().runs > 1 {
             page.copyable(&format!("replay {}", row.id), &baseline.replay(row, self.row(row.id)));
         }
         let is_weakness = self.row(row.id).is_some_and(Row::fails_the_table);
@@ -217,7 +216,12 @@ impl TableReport<'_> {
             Some(_) => "; reads may be stale",
             None => "",
         };
-        format!("{safety}{}{reads}", self.survival())
+        let file = match self.row(RowId::AsWritten).map(|row| row.standing) {
+            Some(Standing::Fails) => "fails as it is written; ",
+            Some(Standing::Untested) => "no verdict as it is written; ",
+            _ => "",
+        };
+        format!("{safety}{file}{}{reads}", self.survival())
     }
 
     fn survival(&self) -> String {
@@ -231,6 +235,11 @@ impl TableReport<'_> {
         let mut text = match modes().count() as u64 {
             0 if self.verdict == RunVerdict::Pass && self.testbed.only.contains(&RowId::NoFault) => {
                 return "meets its goal without any fault; no failure mode has a verdict".into();
+            }
+            0 if self.verdict == RunVerdict::Pass
+                && self.row(RowId::AsWritten).is_some_and(|row| !row.is_weak()) =>
+            {
+                return "passes as it is written; no failure mode has a verdict".into();
             }
             0 if regressions > 0 => {
                 format!("{}; no failure mode has a verdict", counted(regressions as u64, "regression"))
@@ -301,8 +310,10 @@ impl TableReport<'_> {
     fn table(&self, page: &mut Page<'_>, most: usize, detail: Detail) {
         let (harmless, mut others): (Vec<&Row>, Vec<&Row>) =
             self.rows.iter().partition(|row| row.is_harmless() && self.testbed.only.is_empty());
-        let needs_action = |row: &Row| !row.only_informs() && (row.is_weak() || row.is_degraded());
-        others.sort_by_key(|row| (!row.fails_the_table(), !needs_action(row), row.only_informs()));
+        let needs_action = |row: &Row| row.is_weak() || !row.only_informs() && row.is_degraded();
+        others.sort_by_key(|row| {
+            (!row.fails_the_table(), !row.is_weak(), !needs_action(row), row.only_informs())
+        });
         let failing = others.partition_point(|row| row.fails_the_table());
         let urgent = others.partition_point(|row| needs_action(row)).min(failing + ROWS_IN_LIST);
         let fewest = urgent.max(self.testbed.only.len().min(ROWS_IN_LIST)).min(others.len());
@@ -318,10 +329,15 @@ impl TableReport<'_> {
             page.paragraph(&format!("No outage, and over 99 % served: {}.", names.join(", ")), GOOD);
         } else if unlisted > 0 {
             let rows = counted(unlisted as u64, "more failure mode");
-            let poor = match hidden.iter().filter(|row| needs_action(row)).count() {
+            let mut poor = match hidden.iter().filter(|row| needs_action(row) && !row.is_weak()).count() {
                 0 => String::new(),
                 poor => format!(", {poor} degraded"),
             };
+
+            // The last line counts these too.
+            if let failed @ 1.. = hidden.iter().map(|row| row.failed).sum() {
+                poor += &format!(", with {}", counted(failed, "failed run"));
+            }
             page.paragraph(&format!("--full explains the columns, and shows {rows}{poor}."), FAINT);
         }
 

@@ -114,7 +114,8 @@ impl<'a> Variants<'a> {
         let mut columns = Vec::from_iter(figures.into_iter().filter(|(_, values)| !values.is_empty()));
 
         let missed = self.in_shared_rows(variant, |table, row| {
-            let runs = table.table.runs.iter().filter(|(seed, _)| row.seeds.contains(seed));
+            let runs =
+                table.table.all_runs().filter(|(seed, run)| run.row == row.id && row.seeds.contains(seed));
             runs.filter(|(_, run)| !run.is_thin)
                 .map(|(_, run)| run.failed() && row.fails_the_table())
                 .collect()
@@ -160,9 +161,9 @@ impl<'a> Variants<'a> {
 
     pub(crate) fn text(&self, html: &Path, form: &Form<'_>, detail: Detail) -> String {
         let mut total = Total::default();
-        self.tables().for_each(|table| total.add(table.verdict, table.total.digest.value()));
-        total.runs = self.tables().map(|table| table.total.runs).sum();
-        total.failed = self.tables().map(|table| table.total.failed).sum();
+        self.tables().for_each(|table| total.add(table.verdict, table.total().digest.value()));
+        total.runs = self.tables().map(|table| table.total().runs).sum();
+        total.failed = self.tables().map(|table| table.total().failed).sum();
         let words = self.undone.map(|why| verdict_words(total.verdict, Some(why)));
         let last_lines = total.render_as(words.as_deref(), form);
 

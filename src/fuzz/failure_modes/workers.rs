@@ -16,8 +16,13 @@ impl RunnerWorkers {
 
 impl Workers for RunnerWorkers {
     fn work(&mut self, count: u64, run: &NumberedRun<'_>, table: &mut Table) -> Option<()> {
-        self.0.each(count, Progress::of_runs, run, |_, run| run.into_iter().for_each(|run| table.add(run)))
+        self.0.each(count, Progress::of_runs, run, |_, run| table.add(run))
     }
+}
+
+/// Adds the runs of the file as it is written to the merged runs of `count` seeds from the `first` on.
+pub(crate) fn run_as_written(table: &mut Table, testbed: &Testbed, first: u64, count: u64, runner: &Runner) {
+    table.run_as_written(testbed, first, count, &mut RunnerWorkers::new(testbed, runner));
 }
 
 /// Finds out whether the runs that did not recover in time do so later, as far as the time lasts.

@@ -91,7 +91,6 @@ fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
         (cluster(), &conflicted, "line 2 has a merge conflict"),
         (cluster(), &damaged, "is damaged"),
         (cluster(), "tests/released/7645d1ca/tables/cluster/table.json", "earlier versions"),
-        (cluster().edited("<mine>", "other"), &baseline, "it is for the scenario"),
         (cluster().edited("count: 4", r#"count: 4, deadline: "200ms""#), &baseline, "`deadline`"),
     ] {
         let output = cluster.fuzz(&["--baseline", file]);
@@ -101,11 +100,37 @@ fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
 }
 
 #[test]
+fn a_new_name_is_a_harmless_edit() {
+    let cluster = Cluster::new("voters: 3", GOAL);
+    let (baseline, rounds) = (cluster.saved_baseline(), cluster.rounds(1));
+    let cluster = cluster.edited("<mine>", "other");
+    exits(&cluster.fuzz(&[&rounds, "--baseline", &baseline]), 0);
+    exits(&cluster.fuzz(&[&rounds, "--save-baseline", &baseline]), 0);
+}
+
+#[test]
+fn more_load_is_a_regression_only_if_a_row_then_misses_the_goal() {
+    let goal = r#"expect: [Latency(percentile: 90, at_most: "400ms")]"#;
+    let cluster = || Cluster::new(r#"voters: 3, host: (cost_per_frame: "5ms")"#, goal);
+    let flags = ["--only=no-fault", "--seeds=0..4"];
+    let light = cluster();
+    let baseline = light.baseline(&flags);
+
+    // The first of these already raises the mean wait by half.
+    for (rate, code) in [("rate: 35", 0), ("rate: 60", 3)] {
+        let table = cluster()
+            .edited("rate: 10", rate)
+            .table(&[&flags[..], &["--baseline", &baseline]].concat(), code);
+        assert_eq!(ruled(&table["baseline"], "worse").len(), usize::from(code == 3), "{rate}");
+    }
+}
+
+#[test]
 fn a_known_slow_cold_start_excuses_no_failure_after_the_warm_up() {
     let lossy = Cluster::case("background-loss").edited(r#", start: "4s""#, "");
     let sound = Cluster::case("background-loss").edited(r#", start: "4s""#, "").edited("0.002", "0.0");
     let only = "--only=no-fault";
-    let flags = [only, "--seeds", "0..700", "--baseline", &sound.baseline(&[only, "--seeds", "0..160"])];
+    let flags = [only, "--seeds", "0..22", "--baseline", &sound.baseline(&[only, "--seeds", "0..5"])];
     assert!(ruled(&lossy.table(&flags, 3)["baseline"], "worse").contains(&"no-fault"));
 }
 

@@ -23,8 +23,9 @@ fn runs_go_where_the_verdict_is_in_doubt_for_any_jobs_and_in_the_library() {
         );
     }
 
-    let seeds: BTreeSet<u64> = found.failure_modes.iter().map(|mode| mode.worst_run.seed).collect();
-    assert_eq!(seeds.len(), found.failure_modes.len(), "no two rows share a seed");
+    let drawn = found.failure_modes.iter().filter(|mode| mode.name != "as-written");
+    let seeds: BTreeSet<u64> = drawn.clone().map(|mode| mode.worst_run.seed).collect();
+    assert_eq!(seeds.len(), drawn.count(), "no two rows share a seed");
 }
 
 #[test]
@@ -61,7 +62,7 @@ fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
             backoff: (base: "1ms", cap: "1ms")"#;
         fs::write(&cluster.file, fs::read_to_string(&cluster.file).unwrap().replace("rate: 10)", retries))
             .unwrap();
-        let table = cluster.table(&[&cluster.rounds(1), "--only=leader-flood,follower-crash"], code);
+        let table = cluster.table(&["--seeds=0..2", "--only=leader-flood,follower-crash"], code);
         assert_ne!(named(&table["failure_modes"], "leader-flood")["failed"], 0);
     }
 }
@@ -70,7 +71,7 @@ fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
 fn a_slow_processor_gets_figures_only_with_a_stated_capacity() {
     let table = |host| {
         let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), GOAL);
-        cluster.table(&["--seeds", "24..30", &Cluster::accepting_all()], 0)
+        cluster.table(&[&cluster.rounds(1), &Cluster::accepting_all()], 0)
     };
     let (assumed, stated) = (table(""), table(r#"host: (cost_per_frame: "20us")"#));
     assert_eq!(named(&assumed["not_tested"], "leader-slow-cpu")["needs"], "`cluster.host.cost_per_frame`");
@@ -85,7 +86,7 @@ fn no_row_fails_by_an_expectation_that_its_own_fault_rules_out() {
         r#"network: (sites: [(name: "a", nodes: [1], clients: 2)]),
         expect: [NoLaggards(within: "5s"), Downtime(clients: "a", at_most: "4s")]"#,
     );
-    let rows = &cluster.table(&["--seeds", "0..35", &Cluster::accepting_all()], 0)["failure_modes"];
+    let rows = &cluster.table(&[&cluster.rounds(1), &Cluster::accepting_all()], 0)["failure_modes"];
     assert_eq!(["site-isolated", "follower-bad-disk"].map(|row| &named(rows, row)["failed"]), [0, 0]);
     assert_eq!(named(rows, "site-isolated")["impact"]["course"], "down");
 }

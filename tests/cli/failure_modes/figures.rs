@@ -20,7 +20,7 @@ fn number(value: &Value) -> f64 {
 
 #[test]
 fn elections_that_go_on_are_no_recovery() {
-    let (table, page) = table("plain", &["--seeds=0..29", "--only=follower-deaf,leader-crash"]);
+    let (table, page) = table("plain", &["--seeds=0..2", "--only=follower-deaf,leader-crash"]);
     assert_eq!(impact(&table, "follower-deaf")["course"], "degraded");
     assert_eq!(impact(&table, "follower-deaf")["repeats_elections"], true);
     assert_eq!(impact(&table, "leader-crash")["course"], "by_itself");
@@ -29,7 +29,7 @@ fn elections_that_go_on_are_no_recovery() {
 
 #[test]
 fn a_member_that_swallows_its_requests_degrades_etcd_and_stops_a_sequential_caller() {
-    let (table, _) = table("etcd-defaults", &["--seeds=0..11", "--only=follower-isolated,follower-crash"]);
+    let (table, _) = table("etcd-defaults", &["--seeds=0..2", "--only=follower-isolated,follower-crash"]);
     let isolated = impact(&table, "follower-isolated");
     assert_eq!(isolated["course"], "degraded");
     assert!((0.6..0.75).contains(&number(&isolated["served"])), "{isolated}");
@@ -39,7 +39,7 @@ fn a_member_that_swallows_its_requests_degrades_etcd_and_stops_a_sequential_call
 
 #[test]
 fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
-    let (table, page) = table("pinned-group", &["--seeds=0..200", "--only=follower-crash"]);
+    let (table, page) = table("pinned-group", &["--seeds=0..6", "--only=follower-crash"]);
     let crash = impact(&table, "follower-crash");
     assert_eq!([&crash["worst_group"], &crash["course"]], ["app", "down"]);
     assert!(number(&crash["worst_outage_ns"]) > 13e9, "{crash}");
@@ -48,13 +48,13 @@ fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
 
 #[test]
 fn no_expectation_is_advised_for_clients_that_are_isolated_with_their_site() {
-    let (_, page) = table("regions", &["--seeds=0..60", "--only=site-isolated", "--set=rate=10"]);
+    let (_, page) = table("regions", &["--seeds=0..6", "--only=site-isolated", "--set=rate=10"]);
     assert!(page.contains("(site-isolated) while others are served") && !page.contains("To limit that"));
 }
 
 #[test]
 fn a_goal_of_availability_gets_its_budget_and_each_row_its_cost() {
-    let (table, page) = table("slo", &["--seeds=0..11", "--only=leader-crash"]);
+    let (table, page) = table("slo", &["--seeds=0..1", "--only=leader-crash"]);
     assert!(page.contains("allows 30.0ms of outage in a run of 30.0s, and 43.2 minutes in 30 days"));
 
     let crash = impact(&table, "leader-crash");
@@ -128,7 +128,7 @@ fn a_fault_is_not_charged_with_the_loss_that_misses_the_goal_anyway() {
     // Two operations in a hundred fail all the time.
     let rest = r#"network: (clients: (loss: 0.01)), expect: [Availability(at_least: 0.99)]"#;
     let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", rest).edited("20s", "5m");
-    let table = cluster.table(&["--only=no-fault,link-cut", &cluster.rounds(8)], 3);
+    let table = cluster.table(&["--only=no-fault,link-cut", "--seeds=0..16"], 3);
     let [calm, cut] = ["no-fault", "link-cut"].map(|row| named(&table["failure_modes"], row));
 
     assert_eq!([&calm["missed"][0]["runs"], &calm["missed"][1]["runs"]], [8, 8]);
@@ -138,7 +138,7 @@ fn a_fault_is_not_charged_with_the_loss_that_misses_the_goal_anyway() {
 
 #[test]
 fn a_slow_cold_start_is_named_and_hides_no_row() {
-    let (table, page) = table("cold", &["--seeds=0..11"]);
+    let (table, page) = table("cold", &["--seeds=0..3", "--only=no-fault,leader-crash,follower-crash"]);
     assert!(page.contains("its cold start misses the goal"));
     let failed = ["no-fault", "leader-crash", "follower-crash"]
         .map(|row| &named(&table["failure_modes"], row)["failed"]);

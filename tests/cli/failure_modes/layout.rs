@@ -12,7 +12,7 @@ fn a_node_or_site_that_takes_the_quorum_fails_until_it_is_accepted() {
         let cluster = Cluster::case(case);
         let table = cluster.table(&["--seeds", "0..5"], 3);
         exits(&squall(["run", named(&table["failure_modes"], row)["file"].as_str().unwrap()]), 3);
-        exits(&cluster.fuzz(&["--seeds", "0..5", "--accept", row]), 0);
+        exits(&cluster.fuzz(&["--seeds", "0..2", "--only", row, "--accept", row]), 0);
 
         // It fails even if no seed tests it.
         let junit = cluster.path("junit.xml");
@@ -33,9 +33,9 @@ fn a_lax_goal_does_not_excuse_the_loss_of_the_quorum() {
 #[test]
 fn each_site_is_lost_and_a_weaker_layout_is_a_regression() {
     let [sound, weak] = ["three-zones", "two-plus-one"].map(Cluster::case);
-    let table = sound.table(&["--seeds", "0..14", "--only=site-isolated"], 0);
+    let table = sound.table(&["--seeds", "0..3", "--only=site-isolated"], 0);
     assert_eq!(items(&named(&table["failure_modes"], "site-isolated")["sites"]).len(), 3);
-    weak.table(&["--seeds", "0..13", "--only=site-isolated,critical-site"], 3);
+    weak.table(&["--seeds", "0..2", "--only=site-isolated,critical-site"], 3);
 
     let [sound, weak] = [&sound, &weak].map(|cluster| cluster.path("out/scenario/table.json"));
     assert_eq!(

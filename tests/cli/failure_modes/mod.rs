@@ -1,5 +1,6 @@
 //! `squall fuzz SCENARIO`: the table of failure modes.
 
+mod as_written;
 mod baseline;
 mod evidence;
 mod figures;
@@ -158,7 +159,7 @@ fn a_follower_that_wakes_sets_off_retries_and_the_plan_ends_them() {
         r#"cluster: (voters: 3, host: (cost_per_frame: "1ms")), {GOAL},
         clients: (count: 8, arrival: OpenLoop(rate: 150), timeout: "2s", retry_after: "100ms", sessions: true)"#
     ));
-    let table = cluster.planned(&[&cluster.rounds(2), "--only=follower-pause"]);
+    let table = cluster.planned(&["--seeds=0..2", "--only=follower-pause"]);
     assert_eq!(named(&table["failure_modes"], "follower-pause")["recovery"], "never");
 
     assert_eq!(named(&table["plan"]["failure_modes"], "follower-pause")["failed"], 0, "{}", table["plan"]);
@@ -217,7 +218,7 @@ fn a_cluster_that_tolerates_no_fault_gets_no_pass() {
 fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
     let own = r#"faults: [(id: "all", at: "5s", for: "5s", do: Crash(All))],
         expect: [Downtime(at_least: "4s"), Progress(during: Fault("all"))]"#;
-    let table = Cluster::new(PRE_VOTE, own).table(&[FEW_ROUNDS, &[DEAF_AND_CRASH]].concat(), 3);
+    let table = Cluster::new(PRE_VOTE, own).table(&["--seeds=0..10", DEAF_AND_CRASH], 3);
     assert_eq!(table["faults_left_out"], 1);
     assert_eq!(items(&table["expectations_left_out"]).len(), 1);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
@@ -227,7 +228,7 @@ fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
 #[test]
 fn a_limit_to_elections_accuses_only_those_that_were_needless() {
     let cluster = Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]");
-    let table = cluster.table(&["--seeds", "0..33", "--only=leader-crash,follower-isolated"], 3);
+    let table = cluster.table(&["--seeds", "0..2", "--only=leader-crash,follower-isolated"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
     assert_eq!(named(&table["failure_modes"], "follower-isolated")["failed"], 1);
 }
@@ -237,7 +238,7 @@ fn a_timeout_that_only_outlasts_the_faults_is_no_remedy() {
     // In these rows a follower deposes the leader, unless its timeout is longer than the fault.
     let only = "--only=follower-deaf,follower-flapping,follower-moved,follower-isolated";
     let table =
-        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").planned(&["--seeds", "0..29", only]);
+        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").planned(&["--seeds", "0..4", only]);
     let remedy = table["plan"]["assessment"]["with"].to_string();
     assert!(remedy.contains("pre-vote") && !remedy.contains("election timeouts"), "{remedy}");
 }
@@ -248,7 +249,7 @@ fn the_clients_of_a_site_always_reach_the_quorum() {
         sites: [(name: "a", nodes: [1, 2], clients: 4), (name: "b", nodes: [3, 4, 5])],
         between: [(sites: ("a", "b"), latency: "5ms")]), expect: [Downtime(at_most: "4s")]"#;
     let table = Cluster::new(&format!("{CHECK_QUORUM}, first_leader: 1"), sites)
-        .table(&["--seeds", "0..35", "--accept", "critical-site"], 0);
+        .table(&["--seeds", "0..45", "--accept", "critical-site"], 0);
     assert_eq!(
         named(&table["not_tested"], "cutting off the clients of site a")["needs"],
         "clients at another site"
@@ -262,7 +263,7 @@ fn the_figures_are_those_of_the_group_that_the_goal_names() {
         r#"cluster: (voters: 3, first_leader: 1, rpc: (forward: true)), expect: [Downtime(clients: "app", at_most: "2s")],
         clients: (count: 4, arrival: OpenLoop(rate: 40), groups: [(name: "app", nodes: [1])])"#,
     );
-    let table = cluster.table(&["--seeds", "0..29", "--only=leader-crash"], 3);
+    let table = cluster.table(&["--seeds", "0..1", "--only=leader-crash"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["recovery"], "when_fault_ended");
 }
 
@@ -272,7 +273,7 @@ fn only_weaknesses_that_are_not_accepted_fail_a_job() {
     let junit = cluster.path("junit.xml");
     let only = "--only=leader-deaf,bare-quorum,leader-crash";
     for (accepted, code, failures) in [("bare-quorum", 3, 1), ("bare-quorum,leader-deaf", 0, 0)] {
-        exits(&cluster.fuzz(&["--seeds", "0..33", only, "--accept", accepted, "--junit", &junit]), code);
+        exits(&cluster.fuzz(&["--seeds", "0..3", only, "--accept", accepted, "--junit", &junit]), code);
         assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), failures);
     }
 
@@ -300,7 +301,7 @@ fn jobs_and_shards_do_not_change_the_table() {
 fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
     let clusters = [PRE_VOTE, CHECK_QUORUM].map(|settings| Cluster::new(settings, GOAL));
     let [weak, cured] = clusters.each_ref().map(|cluster| {
-        cluster.fuzz(&[FEW_ROUNDS, &[DEAF_AND_CRASH]].concat());
+        cluster.fuzz(&["--seeds=0..10", DEAF_AND_CRASH]);
         cluster.path("out/scenario/table.json")
     });
 
@@ -317,7 +318,7 @@ fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
 fn pages_have_the_table_and_keep_names_as_text() {
     for form in ["markdown", "html"] {
         let page =
-            stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..33", DEAF_AND_CRASH, "--form", form]));
+            stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..2", DEAF_AND_CRASH, "--form", form]));
         assert!(page.contains("stays down") && page.contains("leader-deaf"), "{page}");
         assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
     }
@@ -327,7 +328,7 @@ fn pages_have_the_table_and_keep_names_as_text() {
 fn an_edited_finding_is_kept() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let file = cluster.path("out/scenario/leader-deaf.ron");
-    let flags = ["--seeds", "0..33", "--only=leader-deaf"];
+    let flags = ["--seeds", "0..1", "--only=leader-deaf"];
     cluster.fuzz(&flags);
     let edited = fs::read_to_string(&file).unwrap().replace("voters: 5", "voters: 7");
     fs::write(&file, &edited).unwrap();

@@ -93,7 +93,7 @@ fn all_commands_give_the_same_costs_and_rollout_for_the_same_timers() {
     let answer = |command: &str| parsed(&squall([command, &cluster.file, "--json"]), 0);
 
     let advised = &answer("advise")["deployment"]["assessment"];
-    let planned = &cluster.planned(&[&cluster.rounds(4), "--only=leader-deaf"])["plan"]["assessment"];
+    let planned = &cluster.planned(&["--seeds=0..4", "--only=leader-deaf"])["plan"]["assessment"];
     let explanation = answer("explain");
     let explained = items(&explanation["help"]["helps"]).iter().find(|help| help["with"] == advised["with"]);
 

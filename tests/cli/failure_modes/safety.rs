@@ -17,7 +17,7 @@ fn lost_data_is_unsafe_whatever_allows_it_and_nothing_excuses_that() {
     ] {
         exits(&squall(["run", &cluster.file]), 0);
 
-        let (rounds, only) = (cluster.rounds(3), format!("--only={row}"));
+        let (rounds, only) = ("--seeds=0..3".to_owned(), format!("--only={row}"));
         let baseline = cluster.baseline(&[&rounds, &only]);
         let flags = [&rounds, &only, &Cluster::accepting_all(), "--baseline", &baseline];
         let table = cluster.table(&flags, 1);
@@ -31,7 +31,7 @@ fn lost_data_is_unsafe_whatever_allows_it_and_nothing_excuses_that() {
 #[test]
 fn the_plan_adds_the_missing_checksum() {
     let cluster = Cluster::case("no-checksum");
-    let flags = [&cluster.rounds(1), "--only=corruption", "--json", &Cluster::accepting_all()];
+    let flags = ["--seeds=0..1", "--only=corruption", "--json", &Cluster::accepting_all()];
     let table = parsed(&cluster.fuzz_and_plan(&flags), 1);
     assert_eq!(table["plan"]["assessment"]["with"], "checksums on messages");
 }
@@ -55,7 +55,7 @@ fn stale_reads_stand_in_the_headline_and_fail_only_if_the_goal_forbids_them() {
         (leases("clock: (drift: [-300000, 0, 0])"), "clocks drift"),
         (leases(r#"nodes: [(node: 1, election_timeout: ("200ms", "300ms"))]"#), "timeouts that differ"),
     ] {
-        let rounds = cluster.rounds(3);
+        let rounds = "--seeds=0..12".to_owned();
         let text = cluster.printed(&[&rounds, only]);
         assert!(text.contains("; reads were stale") && text.contains(why), "{text}");
         assert!(text.contains("verdict: pass"), "{text}");

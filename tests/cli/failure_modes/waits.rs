@@ -33,7 +33,8 @@ fn a_table_leaves_no_time_for_the_plan_of_accepted_rows() {
 fn a_failed_table_with_few_runs_says_how_little_its_passes_prove() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     for (rounds, is_said) in [(2, true), (12, false)] {
-        let text = cluster.printed(&["--only=leader-deaf,leader-crash", &cluster.rounds(rounds)]);
+        let text =
+            cluster.printed(&["--only=leader-deaf,leader-crash", &format!("--seeds=0..{}", 2 * rounds)]);
         assert!(text.contains("verdict: expectation failed"), "{text}");
         assert_eq!(text.contains("too few runs to trust their pass"), is_said, "{text}");
     }
@@ -86,17 +87,37 @@ fn each_weakness_is_told_once_and_the_last_lines_name_the_page() {
 #[test]
 fn only_gives_the_rows_of_the_whole_table_and_says_what_it_left_out() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
-    let flags = [&cluster.rounds(2), "--only=leader-crash"];
-    let (whole, part) = (cluster.table(&flags[..1], 3), cluster.table(&flags, 0));
+    let flags = ["--seeds=0..2", "--only=leader-crash"];
+    let (whole, part) = (cluster.table(&[&cluster.rounds(2)], 3), cluster.table(&flags, 0));
+    assert_eq!([&part["runs"], &part["failure_modes"][0]["runs"]], [2, 2]);
     assert_eq!(part["failure_modes"], json!([named(&whole["failure_modes"], "leader-crash")]));
     assert!(items(&part["not_tested"]).iter().any(|row| row["name"] == "leader-deaf"));
     assert!(cluster.printed(&flags).contains("Not tested: all failure modes that `--only` leaves out"));
 
     assert!(cluster.printed(&["--only=no-fault"]).contains("meets its goal without any fault"));
 
-    exits(&cluster.fuzz(&["--only=leader-isolated,leader-deaf", "--seeds=0..10"]), 4);
+    exits(&cluster.fuzz(&["--only=leader-isolated,leader-deaf", "--seeds=0..1"]), 4);
     exits(&cluster.fuzz(&["--only=site-isolated"]), 2);
     exits(&cluster.fuzz(&["--only=leader-crash", "--save-baseline", &cluster.path("part.json")]), 2);
+}
+
+#[test]
+fn a_table_that_lacks_failure_modes_has_no_verdict_unless_it_is_a_shard() {
+    let cluster = Cluster::new(CHECK_QUORUM, "");
+    exits(&cluster.fuzz(&["--seeds=0..20"]), 4);
+    exits(&cluster.fuzz(&["--seeds=0..20", "--shard=1/2"]), 0);
+}
+
+#[test]
+fn the_last_lines_have_the_sums_of_the_rows() {
+    // Pairs with a mode that fails alone are in no row.
+    let cluster = Cluster::new("voters: 3", r#"expect: [Downtime(at_most: "400ms")]"#);
+    let rounds = cluster.rounds(3);
+    let table = cluster.table(&[&rounds], 3);
+    let [runs, failed] = ["runs", "failed"]
+        .map(|key| items(&table["failure_modes"]).iter().filter_map(|row| row[key].as_u64()).sum::<u64>());
+    assert!(Some(runs) < table["runs"].as_u64(), "{table}");
+    assert!(cluster.printed(&[&rounds]).contains(&format!("runs: {runs}, failed: {failed} ")));
 }
 
 #[test]
@@ -171,7 +192,7 @@ fn thin_runs_only_add_to_a_pass() {
     // Thin runs get a quarter of this load.
     let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s")).edited("rate: 10", "rate: 100");
     let only = "--only=leader-crash,leader-deaf";
-    let full = cluster.table(&[only, &cluster.rounds(8)], 3);
+    let full = cluster.table(&[only, "--seeds=0..16"], 3);
     let rows = &cluster.table(&[only], 3)["failure_modes"];
     let (crash, deaf) = (named(rows, "leader-crash"), named(rows, "leader-deaf"));
 

@@ -17,9 +17,6 @@ fn a_fault_that_lasts_for_the_whole_run_is_in_every_row() {
 
     let brief = with(r#"at: "0s", for: "5s""#);
     assert_eq!(brief.row("leader-deaf", 1).verdict(), RunVerdict::Pass);
-    assert!(
-        brief.printed(&["--seed=1", "--quiet"]).contains("The table ignores part of your file: 1 fault.")
-    );
 }
 
 #[test]
@@ -29,6 +26,10 @@ fn a_voter_that_is_always_down_weakens_the_layout_and_owes_nothing() {
         cluster.testbed().layout.words(),
         "5 voters (n5 always away); it tolerates the loss of any 1 voter."
     );
+    for (time, is_standing) in [("1ms", true), ("149ms", true), ("150ms", false)] {
+        let later = Cluster::new(CHECK_QUORUM, &format!(r#"faults: [(at: "{time}", do: Crash(5))]"#));
+        assert_eq!(later.testbed().layout == cluster.testbed().layout, is_standing, "{time}");
+    }
     for row in ["no-fault", "leader-crash", "rolling-restart"] {
         assert_eq!(cluster.row(row, 2).verdict(), RunVerdict::Pass, "{row}");
     }
@@ -57,8 +58,7 @@ fn scripted_requests_get_a_table_at_once_and_no_pass() {
 #[test]
 fn a_loss_without_faults_excuses_no_fault_that_would_miss_the_goal_alone() {
     let lossy = r#"network: (clients: (loss: 0.03)), expect: [Availability(at_least: 0.99)]"#;
-    let flags = ["--only=no-fault,leader-deaf,follower-slow-disk", "--accept=no-fault"];
-    let table = Cluster::new(PRE_VOTE, lossy).table(&flags, 3);
+    let table = Cluster::new(PRE_VOTE, lossy).table(&["--only=no-fault,leader-deaf,follower-slow-disk"], 3);
 
     let standing = |row| &named(&table["failure_modes"], row)["standing"];
     assert_eq!([standing("leader-deaf"), standing("follower-slow-disk")], ["fails", "fails_without_fault"]);

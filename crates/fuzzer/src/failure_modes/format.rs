@@ -68,6 +68,8 @@ struct RowJson {
     may_still_fail: Option<f64>,
     #[serde(default)]
     near_limit: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    fails_own_seed: bool,
     #[serde(default)]
     pair: Vec<RowId>,
     #[serde(default)]
@@ -167,6 +169,7 @@ impl From<Row> for RowJson {
             assumed: row.failures.is_assumed,
             may_still_fail: row.may_still_fail,
             near_limit: row.near_limit,
+            fails_own_seed: row.fails_own_seed,
             pair: row.pair,
             measurements: row.measurements,
             sites: row.sites,
@@ -203,6 +206,7 @@ impl From<RowJson> for Row {
             measurements: row.measurements,
             sites: row.sites,
             file: row.file,
+            fails_own_seed: row.fails_own_seed,
             seeds: Vec::new(),
             end_of_worst_run: Time::ZERO,
         }

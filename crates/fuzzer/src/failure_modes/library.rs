@@ -17,7 +17,7 @@ use std::ops::{ControlFlow, Range};
 /// Fuzzes a scenario, like `squall fuzz SCENARIO`. The first page of the crate `squall` has an example.
 ///
 /// Each seed replaces the scenario's faults with a random failure, and checks the safety rules and the
-/// scenario's expectations. Nothing is printed or written.
+/// scenario's expectations. The failure mode `as-written` runs the scenario itself. Nothing is printed or written.
 #[must_use]
 pub struct Fuzzer {
     testbed: Testbed,
@@ -29,8 +29,8 @@ pub struct Fuzzer {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct FuzzReport {
-    /// The worst verdict of any failure mode that does not only inform; vacuous if no run had both a fault
-    /// and a verdict.
+    /// The worst verdict of any failure mode that does not only inform; vacuous if a failure mode had no
+    /// run, or if no run had both a fault and a verdict.
     pub verdict: RunVerdict,
     /// How many voters and which sites may fail, in words.
     pub layout: String,
@@ -124,12 +124,7 @@ impl Fuzzer {
 
         let mut table = Table::default();
         match &self.seeds {
-            Some(Range { start, end }) => table.run_seeds(
-                testbed,
-                end.saturating_sub(*start),
-                &|number| Some(start + number),
-                &mut threads,
-            ),
+            Some(seeds) => table.run_seeds(testbed, seeds.clone(), &mut threads),
             None => table.fill(testbed, &|table| table.next_runs(testbed, 0), &mut threads),
         };
         table.follow_up(testbed, &|| false);
@@ -173,7 +168,7 @@ struct Threads(usize);
 impl Workers for Threads {
     fn work(&mut self, count: u64, run: &NumberedRun<'_>, table: &mut Table) -> Option<()> {
         in_order(self.0, count, run, |_, run| {
-            run.into_iter().for_each(|run| table.add(run));
+            table.add(run);
             ControlFlow::Continue(())
         });
         Some(())

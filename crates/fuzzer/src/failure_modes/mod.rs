@@ -40,7 +40,7 @@ pub use run::observation::Observation;
 pub use run::seed_run::SeedRun;
 pub use run::stale_reads::StaleReads;
 pub use table::fill::{NumberedRun, Table, Workers};
-pub use table::next_runs::{has_use_for, usual_runs};
+pub use table::next_runs::usual_runs;
 pub use table::row::Row;
 pub use table::row_impact::{Course, RowImpact};
 pub use table::standing::{Excuse, Excuses, Standing, shows_weakness};

@@ -26,14 +26,19 @@ pub(super) fn write_all(plan: &Plan) -> String {
     scenario(plan).write(&Names { plan }).file()
 }
 
-/// Like [`write()`] for a variation of the `original` plan, with the sites that are in its `text`. The
-/// variation must not have `names`, since those of the sites may be among them.
+/// Like [`write()`] for a variation of the `original` plan, with the sites that are in its `text`.
 #[doc(hidden)]
 pub fn write_with_sites(plan: &Plan, original: &Plan, text: &str) -> String {
     let mut scenario = scenario(plan);
     if let Ok((source, _)) = meaning_of(text, Language::Scenario, |source: Scenario, _| source)
         && !source.network.sites.is_empty()
     {
+        // A site that a fault hits is among the names of the plan, and must not be defined twice.
+        scenario
+            .names
+            .0
+            .retain(|(name, _)| source.network.sites.iter().all(|site| site.name.as_str() != name));
+
         // Links and groups that have changed no longer follow from the sites, and stay written out.
         if plan.network == original.network {
             scenario.network.links = source.network.links;

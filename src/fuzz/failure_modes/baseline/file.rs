@@ -130,6 +130,7 @@ pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, Str
         implementation: head.implementation,
         incomplete: None,
         goal: head.goal,
+        written: Vec::new(),
         long_fault_ns: head.long_fault_ns,
         origin: Some(Origin {
             version,

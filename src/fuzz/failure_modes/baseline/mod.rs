@@ -7,9 +7,10 @@ pub(super) mod file;
 
 use super::gate::{Side, in_terms_of, mostly_have_few_runs};
 use super::version::Version;
-use super::{Difference, Gate, SavedTable};
+use super::{Difference, Gate, SavedTable, run_as_written};
+use crate::experiment::Runner;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Excuses, Row, Table, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Table, Testbed};
 use squall_judges::report::shell_word;
 
 /// A table that the user's scenario can be compared with.
@@ -28,6 +29,9 @@ pub(super) struct Compared {
     pub(super) difference: Difference,
     #[serde(skip)]
     command: String,
+    /// Whether the baseline is for a scenario with another name and other settings.
+    #[serde(skip)]
+    is_foreign: bool,
     /// The scenario of the baseline.
     #[serde(skip)]
     pub(super) text: Option<String>,
@@ -53,12 +57,6 @@ impl Baseline {
             );
         };
 
-        if table.scenario != present.scenario {
-            return Err(format!(
-                "it is for the scenario {:?}, and not {:?}",
-                table.scenario, present.scenario
-            ));
-        }
         if table.implementation != present.implementation {
             return Err(format!(
                 "it is for the implementation {:?}, and not {:?}",
@@ -75,7 +73,7 @@ impl Baseline {
             return Err("it was made with another `--recover-within`".into());
         }
 
-        table.testbed = testbed.variant(&old.text, testbed.plan.cluster.implementation);
+        table.set_testbed(testbed.variant(&old.text, testbed.plan.cluster.implementation));
         if table.repeatable().is_none() && mostly_have_few_runs(&table.rows) {
             return Err("it has too few runs".into());
         }
@@ -97,17 +95,17 @@ impl Baseline {
 
     /// Whether a comparison with this testbed has to make runs of its own.
     pub(crate) fn needs_runs_for(&self, testbed: &Testbed) -> bool {
-        self.table.repeatable().is_some_and(|old| !old.runs_like(testbed))
+        self.table.repeatable().is_some_and(|old| !old.with_load_of(testbed).runs_like(testbed))
     }
 
     /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
     pub(super) fn compare(&self, testbed: &Testbed, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
         let new = SavedTable::new(testbed, &table.rows(testbed, &Excuses::default()));
-        let difference =
-            gate.compare(Side { table: &self.table, runs: &[] }, Side { table: &new, runs: &table.runs });
+        let saved = self.with_row_as_written(table, gate.runner);
+        let difference = gate.compare(Side::saved(&saved), Side { table: &new, runs: Some(table) });
 
         let regressed = Vec::from_iter(difference.regressions().map(|change| change.new.id));
-        let old = in_terms_of(&self.table, &new);
+        let old = in_terms_of(&saved, &new);
         let excuses = Excuses::accepting(gate.accepted)
             .after_comparison(&new.rows, &regressed, |demand| old.demands(demand, &new))
             .and_layout_of(self.table.testbed.as_ref(), &new.rows);
@@ -118,11 +116,25 @@ impl Baseline {
                 file: self.file.clone(),
                 difference,
                 command: self.command.clone(),
+                is_foreign: !self.table.is_for(testbed),
                 text,
                 worst_run: None,
             },
             excuses,
         )
+    }
+
+    /// Its table with the row `as-written`, if a `new` one has that. An earlier version saved no such runs of
+    /// the user's own software, so today's software runs the old scenario.
+    fn with_row_as_written(&self, new: &Table, runner: &Runner) -> SavedTable {
+        let mut saved = self.table.clone();
+        let lacks_row = saved.repeatable().is_none() && saved.row(RowId::AsWritten).is_none();
+        if let Some(old) = self.table.testbed.as_ref().filter(|_| lacks_row && !new.as_written.is_empty()) {
+            let mut runs = Table::default();
+            run_as_written(&mut runs, old, 0, u64::MAX, runner);
+            saved.rows.extend(runs.rows(old, &Excuses::default()));
+        }
+        saved
     }
 }
 
@@ -131,7 +143,7 @@ impl Compared {
     /// table.
     pub(super) fn replay(&self, compared: &Row, own: Option<&Row>) -> String {
         match own.filter(|own| own.fails_the_table() && own.verdict() >= compared.verdict()) {
-            Some(own) => format!("{} --seed {} --trials 0", self.command, own.seeds[0]),
+            Some(own) => format!("{} --only {} --seed {} --trials 0", self.command, own.id, own.seeds[0]),
             // A run that meets its goal is only worse beside the old one.
             None => format!(
                 "{} --only {} --seed {} --trials 0 --baseline {}",
@@ -150,6 +162,9 @@ impl Compared {
 
     /// The command that accepts all changes.
     pub(super) fn update(&self) -> String {
-        format!("{} --save-baseline {}", self.command, shell_word(&self.file))
+        // Squall does not replace what may be the baseline of another scenario.
+        let file = shell_word(&self.file);
+        let removal = if self.is_foreign { format!("rm {file} && ") } else { String::new() };
+        format!("{removal}{} --save-baseline {file}", self.command)
     }
 }

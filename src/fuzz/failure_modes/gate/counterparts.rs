@@ -5,7 +5,7 @@
 
 use crate::fuzz::failure_modes::SavedTable;
 use squall_core::ids::NodeId;
-use squall_core::plan::{ClientGroup, Expectation, GroupName, Machine, Mix, Moment, Plan, Span};
+use squall_core::plan::{ClientGroup, Expectation, Fault, GroupName, Machine, Mix, Moment, Plan, Span};
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Demand, Measurement, Row, Testbed, clients_label};
 use std::cmp::Reverse;
@@ -158,21 +158,56 @@ pub(in crate::fuzz::failure_modes) fn in_terms_of(old: &SavedTable, new: &SavedT
     let Some([before, after]) = old.testbeds_with(new) else { return old.clone() };
     let groups = [before, after].map(Clients::all_of);
     let pairs = pairs(&groups[0], &groups[1]);
-    let texts = Vec::from_iter(old.goal.iter().map(|text| (text, new_texts(text, [before, after], &pairs))));
+    let goals = [before, after].map(Stated::as_goal);
+    let files = [before, after].map(|testbed| Stated::as_written(testbed, before));
+    let [texts, written] = [(&old.goal, goals), (&old.written, files)].map(|(texts, stated)| {
+        Vec::from_iter(texts.iter().map(|text| (text, new_texts(text, &stated, &pairs))))
+    });
 
     let mut table = old.clone();
     table.goal = texts.iter().flat_map(|(_, new)| new.iter().cloned()).collect();
+    table.written = written.iter().flat_map(|(_, new)| new.iter().cloned()).collect();
     for row in &mut table.rows {
         rename_groups(row, &pairs);
-        rename_demands(row, &texts);
+        rename_demands(row, if row.is_as_written() { &written } else { &texts });
     }
     table
 }
 
+/// Some expectations of a scenario with their texts. Each names faults by their places in the old scenario.
+struct Stated<'a>(Vec<(&'a String, Expectation)>);
+
+impl<'a> Stated<'a> {
+    /// Those of the drawn runs, in which all faults stand for the drawn one.
+    fn as_goal(Testbed { goal, .. }: &'a Testbed) -> Self {
+        Self(zip(&goal.kept, goal.expectations.iter().map(|one| with_places(*one, |_| 0))).collect())
+    }
+
+    /// All of them. A fault is the `old` one that does the same, or else that has its name or its place.
+    fn as_written(Testbed { goal, scenario, .. }: &'a Testbed, old: &Testbed) -> Self {
+        let old_place = |place: u32| {
+            let own = &scenario.faults[place as usize];
+            let likeness = |(at, old): &(u32, &Fault)| {
+                (
+                    (old.start, &old.action) == (own.start, &own.action),
+                    old.id.is_some() && old.id == own.id,
+                    *at == place,
+                )
+            };
+            let best = zip(0.., &old.scenario.faults).max_by_key(likeness);
+            best.filter(|old| likeness(old) != (false, false, false)).map_or(u32::MAX, |(at, _)| at)
+        };
+        Self(
+            zip(&goal.written, scenario.expectations.iter().map(|one| with_places(*one, old_place)))
+                .collect(),
+        )
+    }
+}
+
 /// The texts of the new expectations that the old one with this `text` implies. It keeps its own text too,
 /// unless one of these means the same.
-fn new_texts(text: &String, [old, new]: [&Testbed; 2], pairs: &[Pair<'_>]) -> Vec<String> {
-    let Some((_, &stated)) = zip(&old.goal.kept, &old.goal.expectations).find(|(own, _)| *own == text) else {
+fn new_texts(text: &String, [old, new]: &[Stated<'_>; 2], pairs: &[Pair<'_>]) -> Vec<String> {
+    let Some(&(_, stated)) = old.0.iter().find(|(own, _)| *own == text) else {
         return vec![text.clone()];
     };
     let old_name =
@@ -180,7 +215,7 @@ fn new_texts(text: &String, [old, new]: [&Testbed; 2], pairs: &[Pair<'_>]) -> Ve
     let strict = with_names(stated, |name| Some(name.as_str()));
 
     let (mut texts, mut has_equal) = (Vec::new(), false);
-    for (new_text, &expectation) in zip(&new.goal.kept, &new.goal.expectations) {
+    for &(new_text, expectation) in &new.0 {
         if let Some((strict, loose)) = strict.zip(with_names(expectation, old_name))
             && implies(strict, loose)
         {
@@ -190,14 +225,13 @@ fn new_texts(text: &String, [old, new]: [&Testbed; 2], pairs: &[Pair<'_>]) -> Ve
     }
 
     // After a swap of names, its text may belong to another expectation.
-    if !has_equal && !new.goal.kept.contains(text) {
+    if !has_equal && new.0.iter().all(|(new_text, _)| *new_text != text) {
         texts.push(text.clone());
     }
     texts
 }
 
-/// An expectation with another name for its group, and without the places of faults: all stand for the drawn
-/// one. None if the group has no other name.
+/// An expectation with another name for its group. None if the group has no other name.
 fn with_names(
     mut expectation: Expectation,
     name_of: impl Fn(GroupName) -> Option<&'static str>,
@@ -215,16 +249,20 @@ fn with_names(
             _ => {}
         }
     }
+    Some(expectation)
+}
 
+/// An expectation with another place for each fault that it names.
+fn with_places(mut expectation: Expectation, place_of: impl Fn(u32) -> u32) -> Expectation {
     if let Some(Span::Fault(place)) = expectation.span_mut() {
-        *place = 0;
+        *place = place_of(*place);
     }
     for moment in expectation.moments_mut() {
         if let Moment::Fault(place) | Moment::End(place) = moment {
-            *place = 0;
+            *place = place_of(*place);
         }
     }
-    Some(expectation)
+    expectation
 }
 
 /// Whether each run that meets one expectation meets the other.
@@ -268,13 +306,14 @@ fn rename_groups(row: &mut Row, pairs: &[Pair<'_>]) {
 /// `texts` has the new texts for each old one.
 fn rename_demands(row: &mut Row, texts: &[(&String, Vec<String>)]) {
     for missed in std::mem::take(&mut row.failures.missed) {
-        let (Demand::Goal(text) | Demand::ColdStart(text)) = &missed.demand else {
+        let (Demand::Goal(text) | Demand::ColdStart(text) | Demand::Written(text)) = &missed.demand else {
             row.failures.missed.push(missed);
             continue;
         };
         for new_text in texts.iter().filter(|(old, _)| *old == text).flat_map(|(_, new)| new) {
             let mut renamed = missed.clone();
-            if let Demand::Goal(text) | Demand::ColdStart(text) = &mut renamed.demand {
+            if let Demand::Goal(text) | Demand::ColdStart(text) | Demand::Written(text) = &mut renamed.demand
+            {
                 text.clone_from(new_text);
             }
             row.failures.missed.push(renamed);

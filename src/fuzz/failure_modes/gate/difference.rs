@@ -63,7 +63,10 @@ impl Difference {
 
         // No pair may be left whose modes both pass alone.
         let tested = old.rows.iter().filter(|row| counts(row) && !row.is_of_pairs());
-        let untested = tested.filter(|row| !new.row(row.id).is_some_and(counts));
+
+        // With an assumed capacity a row counts only for as long as it fails badly.
+        let is_tested = |new: &Row, old: &Row| counts(new) || new.only_informs() && old.failures.is_assumed;
+        let untested = tested.filter(|old| !new.row(old.id).is_some_and(|new| is_tested(new, old)));
         let (resolved, missing) = untested.map(|row| row.id).partition(is_resolved);
 
         let mut difference = Self {
@@ -152,17 +155,15 @@ impl Difference {
     pub(super) fn needs_new_runs(&self, old: &SavedTable, new: &SavedTable) -> bool {
         let Some((old_testbed, new_testbed)) = old.repeatable().zip(new.repeatable()) else { return false };
 
-        let was_left_out = |row: &Row| {
-            row.is_weak() && old.row(row.id).is_none() && !old_testbed.tests_of(row.id).is_empty()
-        };
+        let was_left_out =
+            |row: &Row| row.is_weak() && old.row(row.id).is_none() && old_testbed.can_test(row.id);
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
 
         let is_current = |table: &SavedTable| table.version == Version::Current;
         let draws_alike = is_current(old) == is_current(new)
             || !old_testbed.is_shuffled && old_testbed.plan.faults.is_empty();
         let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new) && draws_alike;
-        let is_fair =
-            self.has_same_faults && is_current(old) && is_current(new) && !new.has_lighter_load_than(old);
+        let is_fair = self.has_same_faults && is_current(old) && is_current(new) && self.has_same_load;
         let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
         let is_decided = self.regressed || self.suspects().is_empty() && !has_few_runs;
         !(has_rows && (is_unchanged || is_fair && is_decided))
@@ -187,6 +188,22 @@ impl Difference {
     pub(super) fn keep_violations_of(&mut self, other: Self) {
         for change in other.changes {
             if change.regressed && change.new.verdict() > RunVerdict::Expectation {
+                self.changes.retain(|own| own.new.id != change.new.id);
+                self.changes.push(change);
+            }
+        }
+        self.sum_up();
+    }
+
+    /// Takes over the rows that fail more often, or may do so, from another comparison of the same clusters.
+    pub(super) fn keep_failures_of(&mut self, other: Self) {
+        if other.regressions().next().is_some() && self.regressions().next().is_none() {
+            self.testbed = other.testbed;
+        }
+        self.is_complete &= other.is_complete;
+
+        for change in other.changes.into_iter().filter(|change| change.regressed || change.in_doubt) {
+            if self.regressions().all(|own| own.new.id != change.new.id) {
                 self.changes.retain(|own| own.new.id != change.new.id);
                 self.changes.push(change);
             }

@@ -23,7 +23,9 @@ impl Rules<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
         let may_be_old = self.old.version == Version::V0_1_11 && self.new.version > Version::V0_1_11
-            || !self.draw_alike(new.id);
+            || !self.draw_alike(new.id)
+            || new.is_as_written()
+                && self.old.testbeds_with(self.new).is_none_or(|[old, new]| old.runs_like(new));
         let counts = new.failures.count_without_old_row(|demand| !may_be_old && self.both_demand(demand));
         let quantity = if new.verdict() == RunVerdict::Expectation {
             Quantity::NewWeakness
@@ -37,6 +39,11 @@ impl Rules<'_> {
         // One run is enough to show that a rule can break.
         if new.verdict() > old.verdict().max(RunVerdict::Expectation) {
             return vec![Shift { quantity: Quantity::Violation, is_worse: true, is_clear: true }];
+        }
+
+        // The same holds for the one run of `squall run`, unless the old file failed with many seeds too.
+        if new.fails_own_seed && !old.fails_own_seed && (old.failed as f64) < RARE * old.runs as f64 {
+            return vec![Shift { quantity: Quantity::OwnSeed, is_worse: true, is_clear: true }];
         }
 
         let has_same_goal = self.have_same_goal();

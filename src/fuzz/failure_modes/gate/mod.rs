@@ -5,7 +5,8 @@
 //! where they are the same.
 //!
 //! **Only the cluster counts.** Names and numbers of nodes do not, since `counterparts` pairs the groups and
-//! the expectations. A lighter load does not, since both clusters get it.
+//! the expectations. Another load does not, since both clusters get it, unless a row then newly
+//! misses its goal.
 //!
 //! **No cluster fails on the runs that raised the suspicion.** Suspected rows get more on both sides, until
 //! one regression is confirmed or all doubts are gone.

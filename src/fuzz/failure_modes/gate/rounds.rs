@@ -1,4 +1,5 @@
-//! Chooses the seeds of a comparison. A *round* has one seed for each test of a row.
+//! Chooses the seeds of a comparison. A *round* has one seed for each test of a row. For the file as it is
+//! written, a round is that seed.
 
 use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
 use squall_judges::report::RunVerdict;
@@ -17,7 +18,7 @@ const FEW_ROUNDS: usize = 4;
 const ENOUGH_ROUNDS: usize = 320;
 const ENOUGH_FOR_GLANCE: usize = 32;
 
-/// The numbers of the rounds in which each row is compared, in rising order.
+/// The numbers of the rounds in which each row is compared.
 pub(super) struct Rounds {
     of_rows: Vec<(RowId, Vec<u64>)>,
     enough: usize,
@@ -35,9 +36,15 @@ pub(in crate::fuzz::failure_modes) enum Effort<'a> {
 impl Rounds {
     /// The first rounds for these rows of a testbed's table, or for all if there are none.
     pub(super) fn new(testbed: &Testbed, rows: &[Row], effort: Effort<'_>) -> Self {
-        let of_row =
-            |row: &Row| BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / testbed.seeds_per_round()));
-        let of_all = rows.iter().filter(|row| !row.is_of_pairs()).map(|row| of_row(row).len()).min();
+        let of_row = |row: &Row| {
+            let per_round = if row.is_as_written() { 1 } else { testbed.seeds_per_round() };
+            BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / per_round))
+        };
+        let of_all = rows
+            .iter()
+            .filter(|row| !row.is_of_pairs() && !row.is_as_written())
+            .map(|row| of_row(row).len())
+            .min();
 
         let mut all = Vec::new();
         for row in rows {
@@ -47,6 +54,9 @@ impl Rounds {
                 FEW_ROUNDS
             } else if own.is_empty() {
                 USUAL_ROUNDS
+            } else if row.is_as_written() {
+                // A long file has few runs, since each costs much.
+                if row.is_weak() { own.len() } else { own.len().min(USUAL_ROUNDS) }
             } else if (1..row.runs / 4).contains(&row.failed) || row.verdict() > RunVerdict::Expectation {
                 // The first rounds may lack a rare failure.
                 own.len().max(FEWEST_ROUNDS)
@@ -86,6 +96,8 @@ impl Rounds {
 
 /// Adds the next rounds until there are `count`.
 fn extend(rounds: &mut Vec<u64>, count: usize) {
-    let next = rounds.last().map_or(0, |last| last + 1);
-    rounds.extend((next..).take(count.saturating_sub(rounds.len())));
+    // A file may name the highest seed.
+    let last = rounds.last().copied();
+    let next = (1..).map(|step: u64| last.map_or(step - 1, |last| last.wrapping_add(step)));
+    rounds.extend(next.take(count.saturating_sub(rounds.len())));
 }

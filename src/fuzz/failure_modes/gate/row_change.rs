@@ -41,6 +41,8 @@ pub(super) enum Quantity {
     Violation,
     /// The row is new, and misses a demand.
     NewWeakness,
+    /// The file as it is written fails with its own seed, as it did not before.
+    OwnSeed,
     /// The number of runs that miss a demand, or that fail in any way.
     FailedRuns { demand: Option<Demand>, before: u64, after: u64 },
     /// The mean of a figure, for a group of clients or for all.
@@ -50,10 +52,15 @@ pub(super) enum Quantity {
 impl Rules<'_> {
     pub(super) fn change(&self, new: &Row) -> RowChange {
         let old = self.old.row(new.id).filter(|_| self.draw_alike(new.id));
-        let mut shifts: Vec<Shift> = match old.filter(|old| counts(old) || !counts(new)) {
+        let mut shifts: Vec<Shift> = match old
+            .filter(|old| counts(old) || !counts(new) || old.only_informs() && new.failures.is_assumed)
+        {
             // Which pairs a table has depends on the modes that fail alone, so their figures can't be
             // compared.
             Some(old) if new.is_of_pairs() => self.of_failures(old, new),
+            Some(old) if new.is_as_written() && !new.is_weak() && !self.have_same_script() => {
+                self.of_failures(old, new)
+            }
             Some(old) => self.of_failures(old, new).into_iter().chain(self.of_figures(old, new)).collect(),
             None => self.of_new_row(new).into_iter().collect(),
         };
@@ -82,6 +89,12 @@ impl Rules<'_> {
             in_doubt: ruling != Ruling::Worse && may_be_worse && !new.only_informs(),
             shifts,
         }
+    }
+
+    /// Whether both files have the same faults of their own. Harder ones are no regression for as long as the
+    /// file passes.
+    fn have_same_script(&self) -> bool {
+        self.old.testbeds_with(self.new).is_some_and(|[old, new]| old.has_script_of(new))
     }
 
     /// Whether the versions of both tables have the same fault for this row.

@@ -8,14 +8,20 @@ use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::version::Version;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
 
-use squall_fuzzer::failure_modes::{Excuses, Observation, RowId, RunRequest, Table, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId, RunRequest, Table, Testbed};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A table, and those of its runs that are at hand.
 #[derive(Clone, Copy)]
 pub(in crate::fuzz::failure_modes) struct Side<'a> {
     pub(in crate::fuzz::failure_modes) table: &'a SavedTable,
-    pub(in crate::fuzz::failure_modes) runs: &'a [(u64, Observation)],
+    pub(in crate::fuzz::failure_modes) runs: Option<&'a Table>,
+}
+
+impl<'a> Side<'a> {
+    pub(in crate::fuzz::failure_modes) const fn saved(table: &'a SavedTable) -> Self {
+        Self { table, runs: None }
+    }
 }
 
 /// How tables are compared.
@@ -37,7 +43,7 @@ impl Gate<'_> {
             return difference;
         }
 
-        let mut repeated = self.compare(Side { table: old, runs: &[] }, Side { table: new, runs: &[] });
+        let mut repeated = self.compare(Side::saved(old), Side::saved(new));
 
         // Other runs may miss a rule that broke in the saved ones.
         repeated.keep_violations_of(difference);
@@ -56,18 +62,44 @@ impl Gate<'_> {
         new: Side<'_>,
     ) -> Difference {
         let testbed = new.table.testbed.as_ref().expect("the new cluster can run");
+        let before = old.table.repeatable().map(|before| before.with_load_of(testbed));
 
         // An unchanged cluster needs no further runs.
-        let before = old.table.repeatable().map(|before| with_lighter_load(before, testbed));
-        if new.table.has_all_rows() && before.as_ref().is_some_and(|before| before.runs_like(testbed)) {
-            return Difference {
+        let is_unchanged = before.as_ref().is_some_and(|before| before.runs_like(testbed));
+        let mut difference = if is_unchanged && new.table.has_all_rows() {
+            Difference {
                 settings: new.table.changes_since(old.table),
                 ..Difference::new(new.table, new.table, self.tolerated)
-            };
-        }
+            }
+        } else {
+            // Only saved runs are left of the user's old software, so their load is the shared one.
+            let saved = old.table.testbed.as_ref().filter(|_| before.is_none());
+            let after = saved.map_or(testbed.clone(), |saved| testbed.with_load_of(saved));
+            let runs = Runs::of_both(old, new, before.as_ref(), &after);
+            self.compare_in(Rounds::new(testbed, &new.table.rows, effort), runs, [old, new])
+        };
 
-        let (mut old_runs, mut new_runs) = Runs::of_both(old, new, before.as_ref(), testbed);
-        let mut rounds = Rounds::new(testbed, &new.table.rows, effort);
+        // A row may have met its goal with the old load or seed, and miss it now.
+        let weak = rows_that_may_newly_fail(old.table, new.table, &difference);
+        if !weak.is_empty() {
+            let (old_runs, new_runs) = Runs::of_both(old, new, old.table.repeatable(), testbed);
+            let runs = (old_runs, Runs { has_figures: false, ..new_runs });
+            difference.keep_failures_of(self.compare_in(
+                Rounds::new(testbed, &weak, effort),
+                runs,
+                [old, new],
+            ));
+        }
+        difference
+    }
+
+    /// Compares the runs of both sides in these rounds, and in more where a row is suspected.
+    fn compare_in(
+        self,
+        mut rounds: Rounds,
+        (mut old_runs, mut new_runs): (Option<Runs<'_>>, Runs<'_>),
+        [old, new]: [Side<'_>; 2],
+    ) -> Difference {
         let runner = self.runner.searching("comparing the clusters");
         let mut suspects = Vec::new();
         loop {
@@ -100,11 +132,13 @@ impl Gate<'_> {
 /// The runs of one cluster.
 struct Runs<'a> {
     testbed: Testbed,
-    /// Those of its own table, by seed, if that has the same faults.
-    at_hand: BTreeMap<u64, &'a Observation>,
+    /// Those of its own table, if that has the same faults.
+    at_hand: BTreeMap<RunRequest, &'a Observation>,
     made: Table,
     /// Whether it has to show all its rows, so that those are noticed which the other side lacks.
     shows_all_rows: bool,
+    /// Whether its figures are compared, and not only its failures.
+    has_figures: bool,
 }
 
 impl<'a> Runs<'a> {
@@ -120,13 +154,9 @@ impl<'a> Runs<'a> {
             return (Some(old), Self::new(new, testbed.with_faults_covering(before)));
         }
 
-        // Only the saved runs are left of the old software, so their faults and their load are the shared
-        // ones.
+        // Only the saved runs are left of the old software, so their faults are the shared ones.
         let mut testbed = testbed.clone();
         if let Some(before) = &old.table.testbed {
-            if testbed.has_lighter_load_than(before) {
-                testbed = testbed.with_load_of(before);
-            }
             testbed.schedule = before.schedule;
             testbed.is_shuffled &= old.table.version == Version::Current;
         }
@@ -137,21 +167,22 @@ impl<'a> Runs<'a> {
         let has_own_faults = side.table.testbed.as_ref().is_some_and(|own| own.runs_like(&testbed));
         let at_hand = side
             .runs
-            .iter()
+            .into_iter()
+            .flat_map(Table::all_runs)
             .filter(|(_, run)| has_own_faults && !run.is_thin)
-            .map(|(seed, run)| (*seed, run))
+            .map(|(seed, run)| (request_for(*seed, run), run))
             .collect();
-        Self { testbed, at_hand, made: Table::default(), shows_all_rows: false }
+        Self { testbed, at_hand, made: Table::default(), shows_all_rows: false, has_figures: true }
     }
 
     /// Adds the runs of these rounds that it lacks. `None` if they were stopped.
     fn complete(&mut self, rounds: &Rounds, runner: &Runner) -> Option<()> {
-        let made = BTreeSet::from_iter(self.made.runs.iter().map(|(seed, _)| *seed));
+        let made = BTreeSet::from_iter(self.made.all_runs().map(|(seed, run)| request_for(*seed, run)));
         let mut lacking = Vec::new();
-        for seed in self.seeds_of(rounds).difference(&made) {
-            match self.at_hand.get(seed) {
-                Some(run) => self.made.runs.push((*seed, Observation::clone(run))),
-                None => lacking.push(RunRequest::full(*seed)),
+        for request in self.requests_of(rounds).difference(&made) {
+            match self.at_hand.get(request) {
+                Some(run) => self.made.keep(request.seed, Observation::clone(run)),
+                None => lacking.push(*request),
             }
         }
 
@@ -162,26 +193,58 @@ impl<'a> Runs<'a> {
     }
 
     fn table(&self, excuses: &Excuses) -> SavedTable {
-        SavedTable::new(&self.testbed, &self.made.rows(&self.testbed, excuses))
+        let mut rows = self.made.rows(&self.testbed, excuses);
+        if !self.has_figures {
+            rows.iter_mut().for_each(|row| row.measurements.clear());
+        }
+        SavedTable::new(&self.testbed, &rows)
     }
 
-    fn seeds_of(&self, rounds: &Rounds) -> BTreeSet<u64> {
+    fn requests_of(&self, rounds: &Rounds) -> BTreeSet<RunRequest> {
         let per_round = self.testbed.seeds_per_round();
         let otherwise: &[u64] = if self.shows_all_rows { &[0] } else { &[] };
 
-        let mut seeds = BTreeSet::new();
+        let mut requests = BTreeSet::new();
         for row in RowId::all() {
             let tests = self.testbed.tests_of(row);
             for round in rounds.of(row).unwrap_or(otherwise) {
                 let first = round % (u64::MAX / per_round) * per_round;
-                seeds.extend(tests.iter().map(|test| first + test));
+                requests.extend(tests.iter().map(|test| RunRequest::full(first + test)));
             }
         }
-        seeds
+
+        // Each side runs its file with its own seed too.
+        let seeds = rounds.of(RowId::AsWritten).or(self.shows_all_rows.then_some(&[]));
+        if let Some(seeds) = seeds.filter(|_| self.testbed.is_asked(RowId::AsWritten)) {
+            let own = self.testbed.scenario.seed;
+            requests.extend(seeds.iter().copied().chain([own]).map(RunRequest::as_written));
+        }
+        requests
     }
 }
 
-/// The `old` cluster, with the load of the `new` one if that is lighter.
-pub(super) fn with_lighter_load(old: &Testbed, new: &Testbed) -> Testbed {
-    if new.has_lighter_load_than(old) { old.with_load_of(new) } else { old.clone() }
+/// The request that gives this run of a seed, with the full load.
+fn request_for(seed: u64, run: &Observation) -> RunRequest {
+    RunRequest { is_as_written: run.row == RowId::AsWritten, ..RunRequest::full(seed) }
+}
+
+/// The weak rows whose failures a comparison with the same load does not show, since they may come from the
+/// new load or seed itself. A lighter load asks less, unless the file as it is written fails with it.
+fn rows_that_may_newly_fail(old: &SavedTable, new: &SavedTable, difference: &Difference) -> Vec<Row> {
+    let has_other_load = !old.has_load_of(new);
+    let has_other_seed =
+        old.testbeds_with(new).is_some_and(|[old, new]| old.scenario.seed != new.scenario.seed);
+    let may_newly_fail = |row: &&Row| match row.id {
+        RowId::AsWritten => has_other_load || has_other_seed,
+        _ => has_other_load && !new.has_lighter_load_than(old),
+    };
+
+    let compared = difference.changes.iter().map(|change| &change.new);
+    let mut weak: Vec<Row> = Vec::new();
+    for row in new.rows.iter().chain(compared).filter(may_newly_fail) {
+        if row.is_weak() && !row.only_informs() && weak.iter().all(|known| known.id != row.id) {
+            weak.push(row.clone());
+        }
+    }
+    weak
 }

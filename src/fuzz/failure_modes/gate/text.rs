@@ -118,6 +118,7 @@ impl RowChange {
 
     fn words_for(&self, quantity: &Quantity) -> String {
         match quantity {
+            Quantity::OwnSeed => "`squall run` newly fails".into(),
             Quantity::Violation => self.new.failure(),
             Quantity::NewWeakness => format!("a new failure mode that fails {} runs", failures(&self.new)),
             Quantity::FailedRuns { demand, before, after } => {

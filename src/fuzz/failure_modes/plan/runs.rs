@@ -69,9 +69,10 @@ impl<'a> Runs<'a> {
         Runs { failure: RunVerdict::Safety, ..self.with(self.runner) }
     }
 
-    /// Fresh seeds for these rows.
+    /// Fresh seeds for these rows. The file as it is written has no test, so for it alone they have no fault.
     pub(super) fn sample<'s>(&self, testbed: &'s Testbed, rows: &[&Row]) -> Sample<'s> {
-        self.sample_of_tests(testbed, rows.iter().flat_map(|row| testbed.tests_of(row.id)).collect())
+        let tests = Vec::from_iter(rows.iter().flat_map(|row| testbed.tests_of(row.id)));
+        self.sample_of_tests(testbed, if tests.is_empty() { vec![0] } else { tests })
     }
 
     pub(super) fn sample_of_tests<'s>(&self, testbed: &'s Testbed, tests: Vec<u64>) -> Sample<'s> {

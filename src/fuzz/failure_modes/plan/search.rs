@@ -272,7 +272,11 @@ pub(super) fn is_curable(row: &Row, testbed: &Testbed) -> bool {
         || row.verdict() == RunVerdict::Safety && is_own
         || row.missing_defence(testbed).is_some();
 
-    // A plan edits no faults. The table itself says to turn fsync on.
-
-    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start() && !row.lacks_fsync(testbed)
+    // A plan edits no faults. The table itself says to turn fsync on, and `explain` has the remedies for the
+    // user's own faults.
+    row.fails_the_table()
+        && is_by_settings
+        && !row.is_as_written()
+        && !row.fails_by_cold_start()
+        && !row.lacks_fsync(testbed)
 }

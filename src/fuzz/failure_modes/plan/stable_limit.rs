@@ -91,7 +91,10 @@ fn depends_on_limit(row: &Row) -> bool {
     } else {
         row.near_limit
     };
-    is_close && row.id.description().family != Family::Overload && !row.id.rules_out_service()
+    is_close
+        && !row.is_as_written()
+        && row.id.description().family != Family::Overload
+        && !row.id.rules_out_service()
 }
 
 fn is_tight(worst: u64, allowed: u64) -> bool {

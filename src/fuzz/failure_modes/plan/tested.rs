@@ -59,9 +59,7 @@ impl TestedVariant {
     pub(super) fn clarify(&mut self, rows: &[&Row], task: Task<'_>, runner: &Runner) -> Option<bool> {
         let is_clear = rows.iter().any(|row| row.failed >= TELLING_FAILURES);
         let mut requests = self.next_runs(task);
-        requests.retain(|request| {
-            !is_clear && rows.iter().any(|row| row.id == self.testbed.row_of(request.seed))
-        });
+        requests.retain(|request| !is_clear && rows.iter().any(|row| row.id == request.row(&self.testbed)));
         self.run(&requests, task, runner)
     }
 
@@ -109,8 +107,8 @@ impl TestedVariant {
         let gate = Gate { tolerated: 0.0, accepted: &[], runner: &runner.within(Budget::unlimited(1)) };
         gate.compare_with(
             effort,
-            Side { table: &before, runs: &old.table.runs },
-            Side { table: &after, runs: &self.table.runs },
+            Side { table: &before, runs: Some(&old.table) },
+            Side { table: &after, runs: Some(&self.table) },
         )
     }
 }
@@ -118,7 +116,7 @@ impl TestedVariant {
 fn next_runs(table: &Table, testbed: &Testbed, task: Task<'_>) -> Vec<RunRequest> {
     let unchanged = unchanged_rows(table, task);
     let mut batch = table.next_runs(testbed, task.first_seed());
-    batch.retain(|request| !unchanged.contains(&testbed.row_of(request.seed)));
+    batch.retain(|request| !unchanged.contains(&request.row(testbed)));
     batch
 }
 

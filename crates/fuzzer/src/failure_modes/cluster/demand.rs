@@ -10,12 +10,17 @@ pub enum Demand {
     Goal(String),
     /// The same from the start of the run.
     ColdStart(String),
+    /// The scenario's expectation with this text, in the file as it is written.
+    Written(String),
     /// There is a leader while a node or a site is lost.
     Quorum,
     /// Service returns after the faults.
     Recovery,
     /// Each member catches up after the faults, or is on its way.
     CatchUp,
+    /// The cluster recovers at all, if only with more time. Only runs with an assumed capacity check this,
+    /// since they may recover late.
+    LateRecovery,
     /// Files of version 0.1.12 tell only these two apart.
     Unnamed,
     UnnamedColdStart,
@@ -24,6 +29,11 @@ pub enum Demand {
 impl Demand {
     pub(crate) const fn is_of_recovery(&self) -> bool {
         matches!(self, Self::Recovery | Self::CatchUp)
+    }
+
+    /// Whether a cluster may miss it only because its nodes are slower than they really are.
+    pub(crate) fn depends_on_capacity(&self) -> bool {
+        *self != Self::LateRecovery && !self.is_goal_of("Linearizable") && !self.is_goal_of("ExactlyOnce")
     }
 
     pub const fn is_of_cold_start(&self) -> bool {
@@ -42,7 +52,7 @@ impl Demand {
                 text.starts_with("Availability") || text.starts_with("Latency")
             }
             Self::Unnamed | Self::UnnamedColdStart => true,
-            Self::Quorum | Self::Recovery | Self::CatchUp => false,
+            Self::Written(_) | Self::Quorum | Self::Recovery | Self::CatchUp | Self::LateRecovery => false,
         }
     }
 
@@ -58,11 +68,12 @@ impl Demand {
     /// What a run does that misses it, as in "it ...".
     pub fn failure(&self) -> String {
         match self {
-            Self::Goal(text) => format!("misses {text}"),
+            Self::Goal(text) | Self::Written(text) => format!("misses {text}"),
             Self::ColdStart(text) => format!("misses {text} with its cold start"),
             Self::Quorum => "loses its quorum".into(),
             Self::Recovery => "does not recover in time".into(),
             Self::CatchUp => "leaves a member behind".into(),
+            Self::LateRecovery => "never recovers".into(),
             Self::Unnamed | Self::UnnamedColdStart => "misses its goal".into(),
         }
     }

@@ -38,6 +38,8 @@ pub struct Goal {
     /// The texts of those that are kept, and of the others.
     pub kept: Vec<String>,
     pub left_out: Vec<String>,
+    /// The texts of all, in the order of the scenario.
+    pub written: Vec<String>,
     /// Whether the scenario has a goal, and all of it is left out.
     pub is_untestable: bool,
     pub(crate) has_load: bool,
@@ -78,6 +80,7 @@ impl Goal {
         Self {
             kept: texts(&expectations),
             left_out: texts(&others),
+            written: texts(&plan.expectations),
             is_untestable: expectations.is_empty() && others.into_iter().any(is_goal),
             expectations,
             has_load,

@@ -155,6 +155,11 @@ impl Schedule {
         Self { healed, recovered, end: recovered + self.judged, ..self }
     }
 
+    /// The schedule of a run whose faults may come at any time from `start` to its `end`.
+    pub(crate) const fn between(self, start: Time, end: Time) -> Self {
+        Self { start, healed: end, recovered: end, end, ..self }
+    }
+
     /// The schedule with the same faults, and this much `more` time to recover.
     pub(crate) fn with_more_time(self, more: Duration) -> Self {
         let recovered = self.recovered + more;

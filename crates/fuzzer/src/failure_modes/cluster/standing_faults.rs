@@ -8,7 +8,7 @@ use squall_core::plan::{Action, End, Fault, Plan, Shape, Start, Target};
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 
-/// Whether a fault of this plan holds for fixed nodes, from before its clients start until its end.
+/// Whether a fault of this plan holds for fixed nodes, from before the cluster serves until its end.
 pub(crate) fn is_standing(fault: &Fault, plan: &Plan) -> bool {
     let Start::At(start) = fault.start else { return false };
     let end_of_run = Time::ZERO + plan.duration;
@@ -19,8 +19,16 @@ pub(crate) fn is_standing(fault: &Fault, plan: &Plan) -> bool {
         End::When(_) => false,
     };
 
+    // Nodes that wait for their first election timeout have not yet been a healthy cluster.
+    let precedes_elections = || {
+        let latest = start.since(Time::ZERO).saturating_add(fault.spread);
+        plan.settle.is_none() && plan.machines().all(|machine| latest < machine.raft.election_timeout.0)
+    };
+
     // A disk that lies does its harm only in a crash, so it does not matter when it began to.
-    let is_early = start <= plan.extras.clients_start || matches!(fault.action, Action::LoseFlush(_));
+    let is_early = start <= plan.extras.clients_start
+        || precedes_elections()
+        || matches!(fault.action, Action::LoseFlush(_));
     let is_fixed =
         |target: &Target| matches!(target, Target::All | Target::Node(_) | Target::Nodes(_) | Target::Rest);
     lasts && is_early && !fault.action.is_done_at_once() && fault.action.targets().iter().all(is_fixed)

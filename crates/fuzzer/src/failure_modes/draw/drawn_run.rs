@@ -205,9 +205,9 @@ impl DrawnRun {
         caught_up.unwrap_or(self.schedule.end_of_sample())
     }
 
-    /// Its faults without the standing ones, which come last.
+    /// Its faults without the standing ones, which come last. The file as it is written has none.
     pub(crate) fn drawn_faults(&self) -> &[Fault] {
-        let faults = &self.plan.faults;
+        let faults = if self.is_as_written() { &[] } else { &self.plan.faults[..] };
         &faults[..faults.partition_point(|fault| fault.end != End::Never)]
     }
 

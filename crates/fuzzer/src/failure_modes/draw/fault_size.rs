@@ -13,7 +13,7 @@ impl Testbed {
     /// The size and the greatest length of a row's fault in words; none without a fault.
     pub(crate) fn size_of(&self, row: RowId) -> Option<String> {
         let mode = match row {
-            RowId::NoFault => return None,
+            RowId::NoFault | RowId::AsWritten => return None,
             RowId::TwoFaults => {
                 return Some(format!("as in their own rows, within {}", self.schedule.long()));
             }

@@ -50,7 +50,7 @@ impl<'a> FaultDrawer<'a> {
         let start = self.schedule.start + self.up_to(self.schedule.heartbeat);
 
         match test {
-            Test::NoFault => (Vec::new(), Vec::new()),
+            Test::NoFault | Test::AsWritten => (Vec::new(), Vec::new()),
             Test::AfterElection => self.after_election(start),
             Test::Pair => self.pair(start),
             Test::Single(mode, nodes) => {

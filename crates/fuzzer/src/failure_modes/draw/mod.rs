@@ -1,5 +1,6 @@
 //! Turns a seed into the plan of a run, with its faults and its expectations.
 
+pub(super) mod as_written;
 pub(super) mod drawn_run;
 pub(super) mod expectations;
 pub(super) mod fault_size;

@@ -1,9 +1,10 @@
-//! Gives two clusters the same load. Clients that ask less often notice a recovery later, so a lighter load
-//! would otherwise look like a worse cluster.
+//! Gives two clusters the same load. Clients that ask less often notice a recovery later, and those that ask
+//! more often wait longer, so another load would otherwise look like a worse cluster.
 
 use super::testbed::Testbed;
 use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::time::Duration;
+use std::iter::zip;
 use std::mem::discriminant;
 
 impl Testbed {
@@ -18,22 +19,29 @@ impl Testbed {
             && (rate(own, other), own.count) < (rate(other, own), other.count)
     }
 
-    /// This cluster with clients that ask as often as those of the `other` one.
+    /// This cluster with clients that ask as often as those of the `other` one, and if possible with as many.
     #[must_use]
     pub fn with_load_of(&self, other: &Self) -> Self {
-        let (mut scenario, Some(other)) = (self.scenario.clone(), load(&other.plan)) else {
+        let mut scenario = self.scenario.clone();
+        let (Some(clients), Some(wanted)) = (&mut scenario.clients, load(&self.plan).and(load(&other.plan)))
+        else {
             return self.clone();
         };
-        if let Some(clients) = &mut scenario.clients {
-            // Groups need their clients, and more clients would be another change.
-            if scenario.extras.groups.is_empty() {
-                clients.count = clients.count.min(other.count);
-            }
-            let nanos = pause(other).saturating_mul(clients.count.into()).nanos() / u64::from(other.count);
-            let (Arrival::OpenLoop { mean: pause } | Arrival::ClosedLoop { think: pause }) =
-                &mut clients.arrival;
-            *pause = Duration::from_nanos(nanos);
+
+        // Clients that only move to another group are no other load.
+        let (groups, wanted_groups) = (&mut scenario.extras.groups, &other.plan.extras.groups);
+        let count_of = |name| wanted_groups.iter().find(|group| group.name == name).map(|group| group.count);
+        let counts: Option<Vec<u32>> = groups.iter().map(|group| count_of(group.name)).collect();
+        if let Some(counts) = counts.filter(|_| clients.count != wanted.count) {
+            zip(groups, counts).for_each(|(group, count)| group.count = count);
+            clients.count = wanted.count;
         }
+
+        let nanos = pause(wanted).saturating_mul(clients.count.into()).nanos() / u64::from(wanted.count);
+        clients.arrival = wanted.arrival.clone();
+        let (Arrival::OpenLoop { mean: pause } | Arrival::ClosedLoop { think: pause }) = &mut clients.arrival;
+        *pause = Duration::from_nanos(nanos);
+
         Self { only: self.only.clone(), ..Self::new(&scenario, &self.text, self.recover_within) }
     }
 }

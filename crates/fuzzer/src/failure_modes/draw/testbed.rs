@@ -25,7 +25,7 @@ pub struct Testbed {
     pub text: String,
     /// The user's settings and standing faults, without other faults and without expectations.
     pub plan: Plan,
-    /// Number of the scenario's other faults and of its storms, which drawn faults replace.
+    /// Number of the scenario's other faults and of its storms, which only the row `as-written` has.
     pub own_faults: usize,
     pub goal: Goal,
     pub schedule: Schedule,
@@ -40,6 +40,8 @@ pub struct Testbed {
     pub recover_within: Option<Duration>,
     /// The only rows that the user asks for; empty for all. Their seeds are those of the whole table.
     pub only: Vec<RowId>,
+    /// Whether its runs need not have every row, as those of a shard or of an earlier version.
+    pub may_lack_rows: bool,
     /// Seeds take these in turn. Once through them is a *round*.
     pub(crate) tests: Vec<Test>,
     /// The failures that the scenario does not allow to test.
@@ -56,6 +58,8 @@ pub(crate) enum Test {
     AfterElection,
     /// Two drawn modes together, or one after the other if the cluster tolerates only one failure.
     Pair,
+    /// The user's file. No round has this test.
+    AsWritten,
 }
 
 /// A failure that a scenario does not allow to test.
@@ -77,6 +81,7 @@ impl Test {
             Self::NoFault => RowId::NoFault,
             Self::Single(mode, _) => RowId::Single(mode),
             Self::AfterElection | Self::Pair => RowId::TwoFaults,
+            Self::AsWritten => RowId::AsWritten,
         }
     }
 }
@@ -95,6 +100,7 @@ impl Testbed {
         plan.expectations.clear();
         plan.extras.premises.clear();
         plan.extras.strict.safety = true;
+        plan.extras.allows_data_loss = false;
 
         // No Raft can serve clients that are cut off with their node, so those that could miss the goal keep
         // their links. The clients of a site are only placed beside its first node, and keep theirs too.
@@ -119,6 +125,7 @@ impl Testbed {
             assumed_cost: assumed_cost(original),
             recover_within,
             only: Vec::new(),
+            may_lack_rows: false,
             tests: vec![Test::NoFault],
             not_tested: Vec::new(),
             text: text.into(),
@@ -137,6 +144,11 @@ impl Testbed {
     /// The first seed of each test that gives runs for a row. Each further round has the same tests.
     pub fn tests_of(&self, row: RowId) -> Vec<u64> {
         (0..self.seeds_per_round()).filter(|seed| self.row_of(*seed) == row && self.is_asked(row)).collect()
+    }
+
+    /// Whether its table can have this row.
+    pub fn can_test(&self, row: RowId) -> bool {
+        self.is_asked(row) && (row == RowId::AsWritten || !self.tests_of(row).is_empty())
     }
 
     /// The row that a seed is drawn for.

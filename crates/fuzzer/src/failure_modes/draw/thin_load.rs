@@ -4,6 +4,7 @@ use super::drawn_run::DrawnRun;
 use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::capacity::{has_headroom, operations_per_second};
 use crate::failure_modes::modes::mode::Extent;
+use crate::failure_modes::modes::row_id::RowId;
 use squall_core::plan::{Arrival, Implementation};
 
 /// Clients still begin this many operations in a second, and in the shortest election timeout.
@@ -19,11 +20,22 @@ pub struct RunRequest {
     pub seed: u64,
     /// Whether it gets only a part of the load.
     pub is_thin: bool,
+    /// Whether it runs the user's file, and not the failure mode of its seed.
+    pub is_as_written: bool,
 }
 
 impl RunRequest {
     pub const fn full(seed: u64) -> Self {
-        Self { seed, is_thin: false }
+        Self { seed, is_thin: false, is_as_written: false }
+    }
+
+    pub const fn as_written(seed: u64) -> Self {
+        Self { is_as_written: true, ..Self::full(seed) }
+    }
+
+    /// The row that it is for in the table of a testbed.
+    pub fn row(self, testbed: &Testbed) -> RowId {
+        if self.is_as_written { RowId::AsWritten } else { testbed.row_of(self.seed) }
     }
 }
 
@@ -52,13 +64,17 @@ impl Testbed {
         let is_fit = match test {
             Test::NoFault => true,
             Test::Single(mode, _) => mode.extent != Extent::Overload && !mode.has_reader(),
-            Test::AfterElection | Test::Pair => false,
+            Test::AfterElection | Test::Pair | Test::AsWritten => false,
         };
         is_fit && self.thinning().is_some()
     }
 
     /// The run that a table asks for.
-    pub(crate) fn draw_requested(&self, RunRequest { seed, is_thin }: RunRequest) -> DrawnRun {
+    pub(crate) fn draw_requested(&self, RunRequest { seed, is_thin, is_as_written }: RunRequest) -> DrawnRun {
+        if is_as_written {
+            return self.draw_as_written(seed);
+        }
+
         let mut drawn = self.draw(seed);
         if let Some(divisor) = self.thinning().filter(|_| is_thin)
             && let Some(clients) = &mut drawn.plan.clients

@@ -25,6 +25,7 @@ pub struct Description {
 /// A group of similar rows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Family {
+    AsWritten,
     Layout,
     Partitions,
     Unresponsive,
@@ -109,6 +110,7 @@ impl Mode {
 impl Family {
     pub const fn title(self) -> &'static str {
         match self {
+            Self::AsWritten => "Your own scenario",
             Self::Layout => "Single points of failure",
             Self::Partitions => "Partitions",
             Self::Unresponsive => "Unresponsive peers",

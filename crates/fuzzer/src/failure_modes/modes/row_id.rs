@@ -13,6 +13,8 @@ pub enum RowId {
     Single(&'static Mode),
     /// Two faults, each of which the cluster survives alone.
     TwoFaults,
+    /// The user's file with its own faults and expectations, as `squall run` has it.
+    AsWritten,
 }
 
 impl RowId {
@@ -21,7 +23,7 @@ impl RowId {
 
     /// All rows that a table can have.
     pub fn all() -> impl Iterator<Item = Self> {
-        MODES.iter().map(Self::Single).chain([Self::TwoFaults, Self::NoFault])
+        MODES.iter().map(Self::Single).chain([Self::TwoFaults, Self::NoFault, Self::AsWritten])
     }
 
     pub fn named(name: &str) -> Option<Self> {
@@ -33,6 +35,7 @@ impl RowId {
             Self::NoFault => "no-fault",
             Self::Single(mode) => mode.name,
             Self::TwoFaults => "two-faults",
+            Self::AsWritten => "as-written",
         }
     }
 
@@ -46,6 +49,10 @@ impl RowId {
             Self::TwoFaults => Description {
                 family: Family::Combinations,
                 sentence: "Two faults that the cluster survives alone come together, or one after the other.",
+            },
+            Self::AsWritten => Description {
+                family: Family::AsWritten,
+                sentence: "Your file runs with its own faults and expectations, as in `squall run`.",
             },
         }
     }

@@ -69,6 +69,11 @@ impl DrawnRun {
 
     /// The start of the faults, and both ends of some judged periods after them, ever further apart.
     fn checkpoints(&self, earliest: Time) -> Vec<Time> {
+        // Only the whole run of the user's file has the verdict of `squall run`.
+        if self.is_as_written() {
+            return Vec::new();
+        }
+
         let Schedule { start, end, judged, .. } = self.schedule;
         let faults_end = self.end_of_faults().unwrap_or(earliest);
         let last = Time::ZERO + self.plan.duration;

@@ -175,6 +175,10 @@ impl Finished<'_> {
 
     /// The time of the faults, and the last third of the last one that may need a failover.
     fn periods_of_faults(&self) -> (Window, Window) {
+        if self.drawn.is_as_written() {
+            return self.periods_of_own_faults();
+        }
+
         let DrawnRun { schedule, modes, .. } = self.drawn;
         let from = self.start_of(0).unwrap_or(schedule.start);
 
@@ -187,9 +191,24 @@ impl Finished<'_> {
         (Window { from, to }, Window { from: last_third, to })
     }
 
+    /// The same for the user's own faults, from the first to the end of the last. Without any that lasts, it
+    /// is all the time after the warm-up.
+    fn periods_of_own_faults(&self) -> (Window, Window) {
+        let (start, end) = (self.drawn.schedule.start.min(self.end()), self.end());
+        let begun = self.report.faults.iter().filter(|fault| fault.from_ns.is_some());
+        let first = begun.clone().filter_map(|fault| fault.from_ns).min().map(Time::from_nanos);
+        let last = begun.map(|fault| fault.to_ns.map_or(end, Time::from_nanos)).max();
+
+        let lasting = first.map(|first| first.max(start)).zip(last).filter(|(from, to)| from < to);
+        let (from, to) = lasting.unwrap_or((start, end));
+        let last_third = from + Duration::from_nanos(to.since(from).nanos() / 3 * 2);
+        (Window { from, to }, Window { from: last_third, to })
+    }
+
     /// Number of faults that may each need a failover.
     fn failovers(&self) -> usize {
         match self.drawn.modes[..] {
+            _ if self.drawn.is_as_written() => self.report.faults.len(),
             [mode] if mode.pattern == Pattern::InTurn => self.drawn.drawn_faults().len(),
             _ => self.drawn.modes.len(),
         }

@@ -5,6 +5,7 @@ pub(super) mod calm_rest;
 
 pub(super) mod early_end;
 pub(super) mod impact;
+pub(super) mod late_recovery;
 pub(super) mod measurement;
 pub(super) mod observation;
 pub(super) mod seed_run;

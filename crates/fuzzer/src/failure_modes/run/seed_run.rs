@@ -3,6 +3,7 @@
 use super::all_clients::RunFigures;
 
 use super::impact::Finished;
+use super::late_recovery::recovers_late;
 use super::observation::{Observation, RunResult};
 use super::stale_reads::StaleReads;
 use crate::failure_modes::cluster::demand::Demand;
@@ -33,9 +34,13 @@ impl SeedRun {
     }
 
     pub(crate) fn new(testbed: &Testbed, request: RunRequest) -> Self {
-        let (RunRequest { seed, is_thin }, drawn) = (request, testbed.draw_requested(request));
+        let (RunRequest { seed, is_thin, is_as_written }, drawn) = (request, testbed.draw_requested(request));
         let (report, mut observation) = observe(testbed, &drawn);
         observation.is_thin = is_thin;
+
+        if is_as_written {
+            return Self { seed, plan: drawn.plan, report, observation };
+        }
 
         // Only the same run without its faults shows whether these are to blame.
         if !is_thin && observation.failed() && observation.row != RowId::NoFault {
@@ -43,6 +48,16 @@ impl SeedRun {
             let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + report.simulated);
             let (rerun, _) = calm.run_until_decided(earliest);
             observation.rerun = Some(RunResult::new(&calm, &rerun));
+        }
+
+        // An assumed capacity may explain a slow recovery, but not a cluster that its fault leaves down.
+        let has_not_recovered = |result: &RunResult| result.missed.iter().any(Demand::is_of_recovery);
+        if drawn.is_assumed
+            && has_not_recovered(&observation.result)
+            && !observation.rerun.as_ref().is_some_and(has_not_recovered)
+            && !recovers_late(testbed, seed)
+        {
+            observation.result.missed.push(Demand::LateRecovery);
         }
 
         let is_first_stage = (seed / testbed.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
@@ -76,10 +91,15 @@ fn observation(testbed: &Testbed, run: &Finished<'_>) -> Observation {
     let modes: Vec<RowId> = begun.map(|(_, mode)| RowId::Single(mode)).collect();
     let lacks_fault = modes.len() < drawn.modes.len();
 
-    // A run can't vouch for a fault that it never met.
+    // A run can't vouch for a fault that it never met, or for a part of the user's file that it did not test.
     let mut result = RunResult::new(drawn, report);
     if lacks_fault && result.verdict == RunVerdict::Pass {
         (result.verdict, result.reason) = (RunVerdict::Vacuous, Some("its fault never began".into()));
+    }
+    if let Some(untested) =
+        report.untested.first().filter(|_| drawn.is_as_written() && result.verdict == RunVerdict::Pass)
+    {
+        (result.verdict, result.reason) = (RunVerdict::Vacuous, Some(untested.why.clone()));
     }
 
     let lasted = drawn.schedule.healed.since(run.last_start().unwrap_or_default());

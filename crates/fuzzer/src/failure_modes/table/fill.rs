@@ -2,6 +2,7 @@
 
 use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::draw::thin_load::RunRequest;
+use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::run::observation::Observation;
 use crate::failure_modes::run::seed_run::SeedRun;
 use squall_core::trace::Digest;
@@ -9,14 +10,16 @@ use squall_core::trace::Digest;
 /// The runs that were made for one testbed.
 #[derive(Clone, Default)]
 pub struct Table {
-    /// Each seed and what it showed, in the order in which they were asked for.
+    /// Each seed and what its drawn run showed, in the order in which they were asked for.
     pub runs: Vec<(u64, Observation)>,
-    /// The digests of the runs, folded in that order.
+    /// The same for the file as it is written.
+    pub as_written: Vec<(u64, Observation)>,
+    /// The digests of the runs, folded in the order in which they were added.
     pub digest: Digest,
 }
 
-/// Makes the run with a number; none if that number has no run.
-pub type NumberedRun<'a> = dyn Fn(u64) -> Option<SeedRun> + Sync + 'a;
+/// Makes the run with a number.
+pub type NumberedRun<'a> = dyn Fn(u64) -> SeedRun + Sync + 'a;
 
 /// Lends a table its threads, and decides when it has to stop.
 pub trait Workers {
@@ -42,18 +45,18 @@ impl Table {
 
     /// Makes one batch of runs, likewise.
     pub fn run(&mut self, testbed: &Testbed, batch: &[RunRequest], workers: &mut dyn Workers) -> Option<()> {
-        workers.work(batch.len() as u64, &|number| Some(SeedRun::new(testbed, batch[number as usize])), self)
+        self.run_numbered(testbed, batch.len() as u64, &|number| batch[number as usize], workers)
     }
 
-    /// Runs the seeds that `nth` gives for the numbers below `count`, likewise.
-    pub fn run_seeds(
+    /// Makes the runs that `nth` gives for the numbers below `count`, likewise.
+    pub fn run_numbered(
         &mut self,
         testbed: &Testbed,
         count: u64,
-        nth: &(dyn Fn(u64) -> Option<u64> + Sync),
+        nth: &(dyn Fn(u64) -> RunRequest + Sync),
         workers: &mut dyn Workers,
     ) -> Option<()> {
-        workers.work(count, &|number| nth(number).map(|seed| SeedRun::full(testbed, seed)), self)
+        workers.work(count, &|number| SeedRun::new(testbed, nth(number)), self)
     }
 
     /// Adds a run that was just made.
@@ -64,7 +67,18 @@ impl Table {
     /// Adds a run of which only this much is left, as in a results file.
     pub fn add_observed(&mut self, seed: u64, digest: u128, observation: Observation) {
         self.digest.fold(&[(digest >> 64) as u64, digest as u64]);
-        self.runs.push((seed, observation));
+        self.keep(seed, observation);
+    }
+
+    /// Adds a run of another table, which leaves the digest as it is.
+    pub fn keep(&mut self, seed: u64, observation: Observation) {
+        let runs = if observation.row == RowId::AsWritten { &mut self.as_written } else { &mut self.runs };
+        runs.push((seed, observation));
+    }
+
+    /// Its runs of both kinds.
+    pub fn all_runs(&self) -> impl Iterator<Item = &(u64, Observation)> + Clone {
+        self.runs.iter().chain(&self.as_written)
     }
 
     /// The run of a seed with the full load, if it was made.
@@ -74,6 +88,6 @@ impl Table {
 
     /// The weighted events of all its runs.
     pub fn cost(&self) -> u64 {
-        self.runs.iter().map(|(_, run)| run.cost).fold(0, u64::saturating_add)
+        self.all_runs().map(|(_, run)| run.cost).fold(0, u64::saturating_add)
     }
 }

@@ -8,19 +8,15 @@ use super::fill::Table;
 use super::standing::Excuses;
 use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::run::all_clients::Recovery;
-use crate::failure_modes::run::early_end::judge_drawn;
-use squall_core::time::{Duration, Time};
+use crate::failure_modes::run::late_recovery::recovers_late;
 use squall_judges::report::RunVerdict;
-use std::iter::zip;
-
-/// A run that has not recovered in time gets this much more.
-pub(crate) const FOLLOW_UP: Duration = Duration::from_secs(60);
 
 impl Table {
     /// Marks the runs that recover with more time. No verdict changes. It ends early once it `is_stopped`.
     pub fn follow_up(&mut self, testbed: &Testbed, is_stopped: &dyn Fn() -> bool) {
         let rows = self.rows(testbed, &Excuses::default());
-        for row in rows.iter().filter(|row| row.verdict() == RunVerdict::Expectation) {
+        for row in rows.iter().filter(|row| row.verdict() == RunVerdict::Expectation && !row.is_as_written())
+        {
             for seed in &row.seeds {
                 let (_, run) = self
                     .runs
@@ -39,11 +35,4 @@ impl Table {
             }
         }
     }
-}
-
-fn recovers_late(testbed: &Testbed, seed: u64) -> bool {
-    let mut drawn = testbed.draw_for(testbed, seed, testbed.schedule.with_more_time(FOLLOW_UP));
-    (drawn.demands, drawn.plan.expectations) =
-        zip(drawn.demands, drawn.plan.expectations).filter(|(demand, _)| demand.is_of_recovery()).unzip();
-    judge_drawn(&drawn, Time::ZERO).0.verdict == RunVerdict::Pass
 }

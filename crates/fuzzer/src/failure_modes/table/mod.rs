@@ -1,5 +1,6 @@
 //! Collects the runs, sums them up in rows, and decides which rows fail.
 
+pub(super) mod chosen_seeds;
 pub(super) mod fill;
 pub(super) mod follow_up;
 pub(super) mod next_runs;

@@ -15,6 +15,7 @@ use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::run::impact::{Margin, WHOLE};
 use crate::failure_modes::run::observation::Observation;
 use squall_core::statistics::percentile;
+use std::iter::once;
 
 /// A test gets one run of each stage at a time.
 const BATCH: usize = STAGES.len();
@@ -35,12 +36,16 @@ const RUNS_OF_WEAK_TEST: usize = 20;
 /// The search for pairs of modes that pass alone ends after this many rounds.
 const MOST_ROUNDS: u64 = 1_000;
 
+/// The user's file may be far longer than a drawn run. It gets no further runs after this many events, some
+/// seconds of one processor.
+const EVENTS_AS_WRITTEN: u64 = 10_000_000;
+
 /// Further runs may exceed the worst one by this many times its distance from the upper quartile.
 const REACH_OF_TAIL: u64 = 2;
 
 /// Whether a table from the `first` seed on has a use for this one. All rows are measured against runs
 /// without a fault, so it makes a few of these even if their row is not asked for.
-pub fn has_use_for(testbed: &Testbed, seed: u64, first: u64) -> bool {
+fn has_use_for(testbed: &Testbed, seed: u64, first: u64) -> bool {
     let row = testbed.row_of(seed);
     testbed.is_asked(row)
         || row == RowId::NoFault && (seed - first) / testbed.seeds_per_round() < PAIRED_RUNS as u64
@@ -91,10 +96,26 @@ impl Table {
 
             let seeds = (next..first + round * MOST_ROUNDS).step_by(round as usize);
             let useful = seeds.take_while(|seed| has_use_for(testbed, *seed, first)).filter(is_telling);
-            requests.extend(useful.take(BATCH).map(|seed| RunRequest { seed, is_thin }));
+            requests.extend(useful.take(BATCH).map(|seed| RunRequest { is_thin, ..RunRequest::full(seed) }));
         }
         requests.sort_unstable();
-        requests
+        [self.next_runs_as_written(testbed, first, u64::MAX), requests].concat()
+    }
+
+    /// What the file as it is written needs next: its own seed, and then at most `most` from the `first` on.
+    pub fn next_runs_as_written(&self, testbed: &Testbed, first: u64, most: u64) -> Vec<RunRequest> {
+        let runs = Vec::from_iter(self.as_written.iter().map(|(_, run)| run));
+        let cost = runs.iter().map(|run| run.cost).fold(0, u64::saturating_add);
+        if !testbed.is_asked(RowId::AsWritten) || cost > EVENTS_AS_WRITTEN || !is_in_doubt(&runs) {
+            return Vec::new();
+        }
+
+        let own = testbed.scenario.seed;
+        let others = (first..first.saturating_add(most)).filter(|seed| *seed != own);
+        let seeds = once(own).chain(others).skip(runs.len());
+
+        // The first run shows what the others will cost.
+        seeds.take(if runs.is_empty() { 1 } else { BATCH }).map(RunRequest::as_written).collect()
     }
 }
 

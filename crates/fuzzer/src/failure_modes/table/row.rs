@@ -40,6 +40,8 @@ pub struct Row {
     pub measurements: Vec<Measurement<Vec<u64>>>,
     /// If it passes: the share of runs that may still fail, with 95 % confidence.
     pub may_still_fail: Option<f64>,
+    /// Whether it is the file as it is written, and fails with the seed that it names.
+    pub fails_own_seed: bool,
     /// Whether a run took more than half of what the goal allows.
     pub near_limit: bool,
     /// The two modes in its worst run, if that has two.
@@ -104,7 +106,7 @@ impl Table {
 
         let mut rows = Vec::new();
         for id in RowId::all().filter(|id| testbed.is_asked(*id)) {
-            let own = runs.iter().filter(|(_, run)| run.row == id && failures.admit(run, excuses));
+            let own = self.all_runs().filter(|(_, run)| run.row == id && failures.admit(run, excuses));
             rows.extend(Row::new(id, own.collect(), &context));
         }
         rows.sort_by_key(|row| {
@@ -131,12 +133,19 @@ impl Row {
             runs.iter().map(|(_, run)| run).filter(|run| !run.is_short || !has_long).collect();
 
         // The worst run is the one to replay, so it should fail by what the row tests.
-        runs.sort_by_key(|(_, run)| {
+        let is_own_seed = |seed: u64| id == RowId::AsWritten && seed == testbed.scenario.seed;
+        runs.sort_by_key(|(seed, run)| {
             let is_to_the_point = !run.result.fails_by_cold_start() && !run.fails_without_fault();
             let harm = run.impact.as_ref().map(|impact| (impact.outage_ns, impact.lost_ns));
             let figures = run.of_all_clients;
             let has_stale_read = run.stale_reads.as_ref().is_some_and(|reads| reads.seen);
-            let kind = (run.gravity(), is_to_the_point, figures.recovery, has_stale_read);
+            let kind = (
+                run.gravity(),
+                run.failed() && is_own_seed(*seed),
+                is_to_the_point,
+                figures.recovery,
+                has_stale_read,
+            );
             Reverse((kind, harm, figures.longest_outage_ns))
         });
         let all: Vec<&Observation> = runs.iter().map(|(_, run)| run).collect();
@@ -156,6 +165,11 @@ impl Row {
             failures.blame_faults_for(added, |demand| testbed.goal.allowed_outage(demand, testbed.schedule));
         }
 
+        // `squall run` makes only this run, so no other can give the file a pass.
+        let own_run = runs.iter().find(|(seed, _)| is_own_seed(*seed)).map(|(_, run)| run);
+        let deciding = own_run.filter(|run| !worst.failed() && run.result.verdict != RunVerdict::Pass);
+        failures.verdict = deciding.map_or(failures.verdict, |run| run.result.verdict);
+
         let standing = context.excuses.standing(id, &failures, &context.calm);
         let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
         let budget = testbed.goal.error_budget(testbed.schedule);
@@ -170,12 +184,13 @@ impl Row {
             failed: all.iter().filter(|run| run.failed()).count() as u64,
             failures,
             standing,
-            reason: worst.result.reason.clone(),
+            reason: deciding.unwrap_or(worst).result.reason.clone(),
             impact: impact.unwrap_or_else(|| of_all_clients.estimated_impact()),
             of_all_clients,
             measurements: values_by_figure(&long),
             may_still_fail: (standing == Standing::Passes)
                 .then(|| Interval::of_rate(0, passes + thin_runs, Z_95).high),
+            fails_own_seed: own_run.is_some_and(Observation::failed),
             near_limit: all.iter().flat_map(|run| &run.impact).any(|run| run.margin == Margin::Narrow),
             pair: if worst.modes.len() > 1 { worst.modes.clone() } else { Vec::new() },
             sites,
@@ -234,10 +249,14 @@ impl Row {
         self.standing == Standing::Passes
             && self.impact.course >= Course::Degraded
             && !self.id.rules_out_service()
+            && !self.is_as_written()
     }
 
     /// The plan of its worst run, for the `testbed` of its table or for a `variant` of that.
     pub fn worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
+        if self.is_as_written() {
+            return variant.draw_as_written(self.seeds[0]).plan;
+        }
         testbed
             .draw_for(variant, self.seeds[0], testbed.schedule.covering(variant.schedule))
             .whole_run(self.may_fail_late())
@@ -245,6 +264,9 @@ impl Row {
 
     /// The same without a long calm rest. That has the same events, but a stricter goal of availability.
     pub fn beginning_of_worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
+        if self.is_as_written() {
+            return self.worst_run(testbed, variant);
+        }
         let schedule = testbed.schedule.covering(variant.schedule).without_rest_after(self.end_of_worst_run);
         testbed.draw_for(variant, self.seeds[0], schedule).whole_run(self.may_fail_late())
     }
@@ -265,6 +287,10 @@ impl Row {
 
     pub fn is_calm(&self) -> bool {
         self.id == RowId::NoFault
+    }
+
+    pub fn is_as_written(&self) -> bool {
+        self.id == RowId::AsWritten
     }
 
     pub fn is_harmless(&self) -> bool {

@@ -1,11 +1,11 @@
 //! A row in words.
 
-use super::follow_up::FOLLOW_UP;
 use super::row::Row;
 use super::row_impact::Course;
 use super::standing::{Excuse, Failures, Standing};
 use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::run::late_recovery::FOLLOW_UP;
 use squall_core::plan::{Action, Integrity};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
@@ -15,7 +15,9 @@ impl Row {
     /// How many of its runs failed.
     pub fn result(&self) -> String {
         match self.standing {
-            Standing::Excused(Excuse::Accepted) => "accepted".into(),
+            Standing::Excused(Excuse::Accepted) => {
+                format!("{} of {}\naccepted", count(self.failed), count(self.runs))
+            }
             Standing::Untested => "no verdict".into(),
             _ => format!("{} of {}", count(self.failed), count(self.runs)),
         }
@@ -34,6 +36,9 @@ impl Row {
         let Failures { verdict, missed, .. } = &self.failures;
         if *verdict != RunVerdict::Expectation {
             format!("{verdict}: {reason}")
+        } else if self.is_as_written() {
+            let seed = if self.fails_own_seed { ", and so does `squall run`" } else { " with some seeds" };
+            format!("As it is written, your file misses the expectation {reason}{seed}")
         } else if self.fails_by_cold_start() {
             format!(
                 "The cold start alone misses the expectation {reason}. To leave it out, set `start` in `clients`"

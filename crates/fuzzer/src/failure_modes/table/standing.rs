@@ -1,6 +1,6 @@
 //! Decides which failures count. Nothing else excuses one.
 //!
-//! - **An excuse covers one demand in one row.** Only `--accept` names a whole row.
+//! - **An excuse covers one demand in one row.** Only `--accept` names a whole row, and it covers no other.
 //! - **Nothing excuses a verdict that is graver than a missed demand**, such as a safety violation.
 
 use super::row::Row;
@@ -29,9 +29,9 @@ pub enum Standing {
 pub enum Excuse {
     /// The user accepts the row, or has a baseline with the same weakness.
     Accepted,
-    /// The capacity of the nodes is only assumed.
+    /// The capacity of the nodes is only assumed, and may be the cause.
     AssumedCapacity,
-    /// The same runs miss it without their faults, and the faults alone would not. The row `no-fault` answers
+    /// The same runs miss it without their faults, and the faults alone would not. The row `no-fault` fails
     /// for that.
     FailsWithoutFault,
 }
@@ -111,9 +111,12 @@ impl Failures {
         self.missed.iter().find(|missed| missed.demand == *demand).map_or(0, |missed| missed.runs)
     }
 
-    /// Whether they decide nothing, pass or fail. A graver verdict holds for any capacity.
+    /// Whether they decide nothing, pass or fail. A graver verdict holds for any capacity, and so do some
+    /// demands.
     pub fn only_inform(&self) -> bool {
-        self.is_assumed && self.verdict <= RunVerdict::Expectation
+        self.is_assumed
+            && self.verdict <= RunVerdict::Expectation
+            && self.missed.iter().all(|missed| missed.demand.depends_on_capacity())
     }
 
     /// Whether they count against a baseline that lacks their row. A missed goal does so only if the baseline
@@ -210,12 +213,13 @@ impl Excuses {
         }
 
         let excuse = |Missed { demand, runs, also_without_fault }: &Missed| {
-            // A failure that is too rare to show in the calm runs has to count where it did show.
-            let is_answered_for = calm.count(demand) > 0 || self.cover(RowId::NoFault, demand);
+            // A failure that is too rare to show in the calm runs has to count where it did show. So does
+            // one that is excused there, since that excuse is for no other row.
+            let is_answered_for = calm.count(demand) > 0 && !self.cover(RowId::NoFault, demand);
 
             if self.cover(row, demand) {
                 Some(Excuse::Accepted)
-            } else if failures.is_assumed {
+            } else if failures.is_assumed && demand.depends_on_capacity() {
                 Some(Excuse::AssumedCapacity)
             } else {
                 (runs == also_without_fault && is_answered_for).then_some(Excuse::FailsWithoutFault)
@@ -288,11 +292,17 @@ mod tests {
                 Failures { is_assumed: assumed, ..missing(&[goal()], 1 + u64::from(reruns_fail)) };
             let fails = |failures: &Failures| excuses.standing(crash, failures, &calm) == Standing::Fails;
 
-            let is_calms = reruns_fail && (calm_fails || calm_accepted || calm_known);
+            let is_calms = reruns_fail && calm_fails && !calm_accepted && !calm_known;
             assert_eq!(fails(&failures), !(accepted || known || assumed || is_calms), "{bits:b}");
 
             failures.missed.extend(missing(&[Demand::Recovery], 0).missed);
             assert_eq!(fails(&failures), !(accepted || assumed), "{bits:b}");
+
+            for demand in [Demand::LateRecovery, Demand::Goal("Linearizable".into())] {
+                let mut graver = failures.clone();
+                graver.missed.extend(missing(&[demand], 0).missed);
+                assert_eq!((fails(&graver), graver.only_inform()), (!accepted, false), "{bits:b}");
+            }
 
             for verdict in [RunVerdict::Livelock, RunVerdict::Panicked, RunVerdict::Safety] {
                 assert!(fails(&Failures { verdict, ..failures.clone() }), "{bits:b}");

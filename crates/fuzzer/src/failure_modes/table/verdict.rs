@@ -3,12 +3,12 @@
 use super::row::Row;
 use super::standing::{Excuses, Standing};
 use crate::failure_modes::cluster::demand::Demand;
-use crate::failure_modes::draw::testbed::{NotTested, Testbed};
+use crate::failure_modes::draw::testbed::{NotTested, Test, Testbed};
 use crate::failure_modes::modes::row_id::RowId;
 use squall_judges::report::RunVerdict;
 
-/// The verdict of all rows together. A pass needs at least one run that met a fault and had a verdict, and
-/// some part of the user's goal that could be tested.
+/// The verdict of all rows together. A pass needs a run of each failure mode, at least one that met a fault
+/// and had a verdict, and some part of the user's goal that could be tested.
 pub fn verdict_of_table(testbed: &Testbed, rows: &[Row], excuses: &Excuses) -> RunVerdict {
     // Counting quorums needs no run, so too few seeds can't hide a weak layout.
     let of_layout = fails_by_layout(testbed, excuses).then_some(RunVerdict::Expectation);
@@ -16,17 +16,25 @@ pub fn verdict_of_table(testbed: &Testbed, rows: &[Row], excuses: &Excuses) -> R
 
     let is_tested = |row: &Row| row.standing == Standing::Passes || row.is_accepted();
     let has_tested = if testbed.only.is_empty() {
-        rows.iter().any(|row| !row.is_calm() && !row.only_informs() && is_tested(row))
+        rows.iter().any(|row| !row.is_calm() && !row.is_as_written() && !row.only_informs() && is_tested(row))
     } else {
         let has_verdict =
             |id: &RowId| rows.iter().any(|row| row.id == *id && row.verdict() != RunVerdict::Vacuous);
         testbed.only.iter().all(has_verdict) && rows.iter().any(|row| !row.only_informs() && is_tested(row))
     };
-    weakness.unwrap_or(if has_tested && !testbed.goal.is_untestable {
-        RunVerdict::Pass
-    } else {
-        RunVerdict::Vacuous
-    })
+    let is_proved =
+        has_tested && !testbed.goal.is_untestable && (testbed.may_lack_rows || !lacks_runs(testbed, rows));
+
+    // The table is no pass where `squall run` has no verdict.
+    let untested_file = rows.iter().find(|row| row.is_as_written() && row.standing == Standing::Untested);
+    let of_file = untested_file.filter(|row| !excuses.accepted.contains(&row.id)).map(Row::verdict);
+    weakness.or(of_file).unwrap_or(if is_proved { RunVerdict::Pass } else { RunVerdict::Vacuous })
+}
+
+/// Whether more seeds would test a further failure. They may not give a pair of modes that pass alone.
+fn lacks_runs(testbed: &Testbed, rows: &[Row]) -> bool {
+    let lacking = not_tested(testbed, rows);
+    lacking.iter().any(|one| one.needs == NotTested::MORE_SEEDS && one.name != RowId::TwoFaults.name())
 }
 
 /// Whether the layout has a weakness that the user does not know of.
@@ -39,7 +47,7 @@ pub fn fails_by_layout(testbed: &Testbed, excuses: &Excuses) -> bool {
 /// The failures that these rows say nothing about.
 pub fn not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
     let mut not_tested = testbed.not_tested.clone();
-    for test in testbed.tests.iter().filter(|test| test.row() != RowId::NoFault) {
+    for test in testbed.tests.iter().filter(|test| test.row() != RowId::NoFault).chain([&Test::AsWritten]) {
         let lacking = match (rows.iter().find(|row| row.id == test.row()), testbed.place_of(*test)) {
             (None, _) => test.row().to_string(),
             (Some(row), Some(site)) if row.lacks_site(&site) => {
@@ -48,8 +56,11 @@ pub fn not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
             _ => continue,
         };
         if not_tested.iter().all(|known| known.name != lacking) {
-            let needs =
-                if testbed.is_asked(test.row()) { NotTested::MORE_SEEDS } else { "a run without `--only`" };
+            let needs = match test.row() {
+                row if !testbed.is_asked(row) => "a run without `--only`",
+                RowId::AsWritten if testbed.may_lack_rows => "merged shards of this version",
+                _ => NotTested::MORE_SEEDS,
+            };
             not_tested.push(NotTested { name: lacking, needs: needs.into() });
         }
     }

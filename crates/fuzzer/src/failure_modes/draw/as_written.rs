@@ -1,0 +1,57 @@
+//! The runs of the user's file as it is written, so that a table sees whatever `squall run` sees.
+//!
+//! They take no turn among the seeds of the failure modes. Each has the seed that `squall run` would get.
+
+use super::drawn_run::{DrawnRun, Stage};
+use super::testbed::{Test, Testbed};
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::cluster::goal::first_scheduled_fault;
+use squall_core::plan::{Fault, Plan};
+use squall_core::time::Time;
+
+impl Testbed {
+    /// The run of the file with this seed. Like every run of a table, it must not lose data.
+    pub(crate) fn draw_as_written(&self, seed: u64) -> DrawnRun {
+        let mut plan = Plan { seed, ..self.scenario.clone() };
+        plan.found.take_if(|_| seed != self.scenario.seed);
+        plan.extras.allows_data_loss = false;
+
+        // As in the other rows the figures leave out the warm-up, but not a fault that begins in it.
+        let end = Time::ZERO + plan.duration;
+        let warm = Some(self.schedule.start).filter(|warm| *warm < end).unwrap_or_default();
+        let first_fault = first_scheduled_fault(&plan).filter(|_| self.own_faults > 0);
+        let start = first_fault.map_or(warm, |first| first.min(warm));
+
+        DrawnRun {
+            plan,
+            demands: self.goal.written.iter().cloned().map(Demand::Written).collect(),
+            modes: Vec::new(),
+            test: Test::AsWritten,
+            stage: Stage::Long,
+            schedule: self.schedule.between(start, end),
+            is_assumed: false,
+        }
+    }
+
+    /// Whether the same happens to both clusters in their files, so that their figures can be compared.
+    pub fn has_script_of(&self, other: &Self) -> bool {
+        let [own, other] = [&self.scenario, &other.scenario];
+
+        // Neither the names of the faults nor their order matter.
+        let is_in_other = |fault: &Fault| {
+            other.faults.iter().any(|one| *one == Fault { id: one.id.clone(), ..fault.clone() })
+        };
+        let targets = |plan: &Plan| Vec::from_iter(plan.names.iter().map(|name| name.target));
+        own.faults.iter().all(is_in_other)
+            && (own.faults.len(), targets(own)) == (other.faults.len(), targets(other))
+            && (own.duration, &own.storms, own.settle) == (other.duration, &other.storms, other.settle)
+            && own.extras.storm_triggers == other.extras.storm_triggers
+            && own.extras.requests == other.extras.requests
+    }
+}
+
+impl DrawnRun {
+    pub(crate) const fn is_as_written(&self) -> bool {
+        matches!(self.test, Test::AsWritten)
+    }
+}
