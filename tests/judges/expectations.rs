@@ -168,7 +168,8 @@ fn squall(expect: &str, bug: &str, arguments: &[&str]) -> (Option<i32>, String) 
         r#"(format: 1, name: "expecting", seed: 3, duration: "3s",
             cluster: (voters: 3, disk: (flush: Constant("20ms")){bug}),
             clients: (count: 2, arrival: OpenLoop(rate: 100.0)),
-            faults: [(id: "late", when: Elected(50), for: "10ms", do: Crash(Leader))],
+            faults: [(id: "late", when: Elected(50), for: "10ms", do: Crash(Leader)),
+                (at: "2900ms", for: "1ms", do: Partition(isolate: Node(3)))],
             expect: [{expect}])"#
     );
     let folder = tempfile::tempdir().expect("a folder");

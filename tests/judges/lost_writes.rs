@@ -128,10 +128,13 @@ fn a_leader_that_drops_writes_has_lost_them_until_it_applies_its_log_again() {
     let records = records(&plan, 0);
     let meanwhile = acknowledged(&records).filter(|(_, time)| (at(2_000)..at(3_000)).contains(time));
     assert_eq!(lost(&plan), meanwhile.count() as u64);
-    assert_eq!(
-        lost(&scenario("", PLAIN, &format!(r#"{drops}, (at: "4s", for: "1s", do: Crash(All))"#), 0)),
-        0
-    );
+
+    // A restart brings back what the log has. But a compare-and-set that succeeded only on the stale state of
+    // the leader fails there.
+    let restarts = format!(r#"{drops}, (at: "4s", for: "1s", do: Crash(All))"#);
+    let without_cas = PLAIN.replace("get: 0.3, cas: 0.3", "get: 0.6, cas: 0");
+    assert_eq!(lost(&scenario("", &without_cas, &restarts, 0)), 0);
+    assert!(lost(&scenario("", PLAIN, &restarts, 0)) > 0);
 }
 
 #[test]

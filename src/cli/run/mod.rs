@@ -89,7 +89,7 @@ pub(super) struct Arguments {
 /// Options that need exactly one run.
 #[derive(Debug, clap::Args)]
 struct Closer {
-    /// Stop the run at this virtual time, such as 1.5s. Expectations are then not checked.
+    /// Stop the run at this virtual time, such as 1.5s. A scenario with expectations then has no verdict.
     #[arg(long, value_name = "T")]
     until: Option<Duration>,
     /// Maximum number of events, instead of the scenario's; a run that needs more fails as a livelock.

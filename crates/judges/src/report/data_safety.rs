@@ -23,10 +23,9 @@ pub(super) fn needs_audit(plan: &Plan) -> bool {
     });
     let may_go_unnoticed = plan.can_lose_data() || expected.clone().next().is_some();
 
-    // A planted bug is there to show all that follows from it.
-    let expects_loss = expected.any(|property| {
-        plan.breaks_raft() || matches!(property, Property::AcknowledgedWrites | Property::CommittedChain)
-    });
+    // These rules are about the loss itself, and a planted bug is there to show all that follows from it.
+    let about_loss = [Property::AcknowledgedWrites, Property::CommittedChain, Property::LeaderCompleteness];
+    let expects_loss = expected.any(|property| plan.breaks_raft() || about_loss.contains(&property));
     may_go_unnoticed && !expects_loss && !plan.extras.allows_data_loss
 }
 
