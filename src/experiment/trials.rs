@@ -98,8 +98,8 @@ impl Trials {
         self.change_from(old, figure).rose(0.0, SIDE_EFFECT_ERROR)
     }
 
-    /// Whether these runs break a rule of safety or panic, and the `old` ones don't. A rule counts even if the
-    /// scenario waives it.
+    /// Whether these runs break a rule of safety or panic, and the `old` ones don't. A rule counts even if
+    /// the scenario waives it.
     pub(crate) fn break_safety(&self, old: &Self) -> bool {
         let is_new = |harm: fn(&Trial) -> bool| self.0.iter().any(harm) && !old.0.iter().any(harm);
         is_new(Trial::is_unsafe) || is_new(|trial| !trial.broken_rules.is_empty())

@@ -26,8 +26,8 @@ pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
     let Finding { report, script, .. } = runner::find(plan);
     let mut script = statable(script)?;
 
-    // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test an
-    // operation that only chance has refused.
+    // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test
+    // an operation that only chance has refused.
     let mut alone = runner::report(&script);
     alone.untested.retain(|untested| {
         let Part::Operation(FaultSource::Fault(place)) = untested.part else { return true };
@@ -41,7 +41,7 @@ pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
     let mut head = format!(
         "// {from} with seed {}, every fault as it happened.\n// version: {}\n// verdict: {verdict}\n// digest: {}\n",
         plan.seed,
-        report.implementation.version(),
+        env!("CARGO_PKG_VERSION"),
         report.digest
     );
     let left_out = plan.expectations.len() - script.expectations.len();

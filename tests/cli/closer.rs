@@ -12,7 +12,7 @@ const UNTIL_FAILOVER: [&str; 4] = ["run", CRASH, "--until", "6s"];
 #[test]
 fn a_run_can_end_early() {
     let output = squall(["run", CRASH, "--until", "6.5s", "--full"]);
-    exits(&output, 0);
+    exits(&output, 4);
     assert!(stdout(&output).contains("virtual time      6.5s:"), "{}", stdout(&output));
     let whole = stdout(&squall(["run", CRASH, "--full"]));
     assert_eq!(stdout(&squall(["run", CRASH, "--until", "20s", "--full"])), whole);
@@ -25,7 +25,7 @@ fn a_run_can_end_early() {
         exits(&output, 2);
         assert!(stderr(&output).contains("write a number and a unit"), "{}", stderr(&output));
     }
-    exits(&squall(["run", CRASH, "--until", "6s", "--check-determinism"]), 0);
+    exits(&squall(["run", CRASH, "--until", "6s", "--check-determinism"]), 4);
     let excused = squall(["run", "scenarios/bugs/ack-before-flush.ron", "--until", "2s"]);
     exits(&excused, 0);
     assert!(stdout(&excused).contains("Expected violation of "), "{}", stdout(&excused));
@@ -70,7 +70,7 @@ fn records_of_interest_are_printed_before_the_report() {
     let records = |focus: &[&str]| -> Vec<String> {
         let options = focus.iter().flat_map(|focus| ["--focus", focus]);
         let output = squall(UNTIL_FAILOVER.into_iter().chain(options));
-        exits(&output, 0);
+        exits(&output, 4);
         let text = stdout(&output);
         let lines = text.strip_suffix(&plain).expect("the report follows");
         lines.lines().filter(|line| !line.is_empty()).map(str::to_owned).collect()
@@ -124,7 +124,7 @@ fn a_trace_can_be_text_and_of_some_records_only() {
     let run = |options: &[&str]| {
         let arguments = ["--trace", file.to_str().expect("plain")];
         let output = squall([&UNTIL_FAILOVER[..], &arguments, options].concat());
-        exits(&output, 0);
+        exits(&output, 4);
         assert!(stdout(&output).starts_with("leader-crash"), "records go to the file");
         fs::read_to_string(&file).expect("a trace")
     };
@@ -148,7 +148,7 @@ fn what_needs_one_run_is_refused_for_many() {
         let mut one = vec!["run", CRASH, "--seeds", "1..2"];
         if option[0] != "--trace" {
             one.extend(option);
-            exits(&squall(one), 0);
+            exits(&squall(one), if option[0] == "--until" { 4 } else { 0 });
         }
     }
     for other in [["--until", "1s"], ["--focus", "node=1"], ["--out", "r"]] {
@@ -175,7 +175,7 @@ fn the_name_of_a_trace_says_how_it_is_written() {
     }
     let focused = folder.path().join("some.json");
     let name = focused.to_str().expect("plain");
-    exits(&squall(["run", CRASH, "--quiet", "--trace", name, "--focus", "node=2", "--until", "6s"]), 0);
+    exits(&squall(["run", CRASH, "--quiet", "--trace", name, "--focus", "node=2", "--until", "6s"]), 4);
     let text = fs::read_to_string(&focused).expect("a trace");
     let document: serde_json::Value = serde_json::from_str(&text).expect("JSON, of some records too");
     assert!(document["traceEvents"].as_array().is_some_and(|events| events.len() > 100));
@@ -219,7 +219,7 @@ fn a_run_has_a_page_of_its_own() {
                 .into_iter()
                 .chain([page.as_os_str()]),
         );
-        exits(&output, 0);
+        exits(&output, 4);
         fs::read_to_string(&page).expect("a page")
     };
     let text = written(CRASH);

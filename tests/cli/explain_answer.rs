@@ -278,7 +278,8 @@ const RISKY: &str = r#"duration: "2s", cluster: (voters: 3, first_leader: 1), ex
 
 #[test]
 fn the_fault_that_decides_a_failure_is_named() {
-    let failed = |seed: &String| !output("run", RISKY, &["--seed", seed]).contains("verdict: pass");
+    let failed =
+        |seed: &String| output("run", RISKY, &["--seed", seed]).contains("verdict: expectation failed");
     let seed = (0..60).map(|seed| seed.to_string()).find(failed).expect("a crash");
     let all = output("explain", RISKY, &["--seed", &seed, "--prove", "--json"]);
     let all: Value = serde_json::from_str(&all).expect("JSON");

@@ -4,7 +4,7 @@ use super::*;
 use serde_json::Value;
 
 const LOSES: &str = r#"(format: 1, name: "loses", duration: "6s", cluster: (voters: 3, first_leader: 1),
-    clients: (count: 1, arrival: OpenLoop(rate: 20)),
+    clients: (count: 1, arrival: OpenLoop(rate: 20)), allow_data_loss: true,
     faults: [(at: "2s", for: "1s", do: Amnesia(Nodes([2, 3]))), (at: "2500ms", for: "2s", do: Stop(target: Node(1)))])"#;
 
 const SITES: &str = r#"(format: 1, name: "sites", duration: "8s", cluster: (voters: 3, first_leader: 2),
@@ -28,7 +28,7 @@ fn forms(file: &str, options: &[&str]) -> ([String; 3], Value) {
 }
 
 #[test]
-fn lost_writes_come_first_in_every_form_and_the_verdict_stays() {
+fn lost_writes_come_first_in_every_form_even_if_they_are_allowed() {
     let (_folder, file) = written(LOSES);
     let ([text, markdown, html], json) = forms(&file, &[]);
     let count = json["runs"][0]["lost_writes"]["count"].as_u64().expect("a number");

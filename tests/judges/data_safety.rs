@@ -1,4 +1,5 @@
-//! No run passes if its clients can tell that an acknowledged write was lost, unless its scenario allows that.
+//! No run passes if its clients can tell that an acknowledged write was lost, unless its scenario allows
+//! that.
 
 use crate::common::plan;
 use crate::fuzzer::innocents::asked_seeds;

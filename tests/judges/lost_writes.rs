@@ -170,7 +170,7 @@ fn the_audit_finds_nothing_at_any_point_of_a_sound_random_run() {
             continue;
         }
         for _ in 0..3 {
-            let mut audit = WriteAudit::new(&plan, &report);
+            let mut audit = WriteAudit::new(&plan, report.counters.records);
             watch(&plan, plan.seed, &mut audit, &Options::default()).expect("no panic");
             assert_eq!(audit.lost(), None, "seed {seed}, {} records", report.counters.records);
             report.counters.records = report.counters.records * 3 / 5;

@@ -198,6 +198,7 @@ fn without_its_bug_a_scenario_violates_nothing() {
         if plan.cluster.raft.bug.take().is_some() {
             planted += 1;
             plan.expectations.clear();
+            plan.extras.allows_data_loss = plan.can_lose_data();
             assert_eq!(report(&plan).verdict, RunVerdict::Pass, "{name}");
         }
     }

@@ -16,7 +16,7 @@ fn troubled(integrity: &str, faults: &str) -> Plan {
         r#"(format: 1, name: "troubled", duration: "8s",
             cluster: (voters: 5, integrity: {integrity}, raft: (pre_vote: true, check_quorum: true)),
             clients: (count: 3, arrival: OpenLoop(rate: 150.0)),
-            faults: [{faults}], settle: (from: "5s"))"#
+            faults: [{faults}], settle: (from: "5s"), allow_data_loss: true)"#
     ))
 }
 
@@ -102,7 +102,7 @@ fn a_client_survives_a_hint_at_a_node_that_cannot_exist() {
         let plan = plan(&format!(
             r#"(format: 1, name: "hints", duration: "4s",
                 cluster: (voters: 3, integrity: Unchecked),
-                clients: (count: 3, {own_nodes}),
+                clients: (count: 3, {own_nodes}), allow_data_loss: true,
                 faults: [(at: "0s", do: Corrupt(links: All, rate: 0.2, kind: BitFlip(1, 1), clients: true))])"#
         ));
         for seed in 0..5 {
@@ -116,7 +116,7 @@ fn a_client_survives_a_hint_at_a_node_that_cannot_exist() {
 #[test]
 fn a_corrupted_reply_that_a_follower_passes_on_counts_as_believed() {
     let plan = plan(
-        r#"(format: 1, name: "forwarded", duration: "2s",
+        r#"(format: 1, name: "forwarded", duration: "2s", allow_data_loss: true,
             cluster: (voters: 1, learners: 1, integrity: Unchecked, rpc: (forward: true)),
             clients: (count: 3, keys: 1, groups: [(name: "app", count: 3, nodes: [2])]),
             faults: [(at: "1s", do: Corrupt(links: All, rate: 0.05, kind: BitFlip(1, 1)))])"#,

@@ -1,7 +1,7 @@
 //! One trial of a study.
 //!
-//! A trial ends as soon as its values are known. All cells use the same seeds, and results are taken in order,
-//! so nothing depends on the number of threads.
+//! A trial ends as soon as its values are known. All cells use the same seeds, and results are taken in
+//! order, so nothing depends on the number of threads.
 
 use serde::{Deserialize, Serialize};
 use squall_core::ids::{NodeId, Term};

@@ -15,7 +15,7 @@ fn lost_data_is_unsafe_whatever_allows_it_and_nothing_excuses_that() {
         (without_fsync, "power-cut", "turn fsync on"),
         (two_clusters, "leader-isolated", "the same `voters`"),
     ] {
-        exits(&squall(["run", &cluster.file]), 0);
+        exits(&squall(["run", &cluster.file, "--set", "allow_data_loss=true"]), 0);
 
         let (rounds, only) = ("--seeds=0..3".to_owned(), format!("--only={row}"));
         let baseline = cluster.baseline(&[&rounds, &only]);

@@ -28,7 +28,11 @@ const SHIPPED: [&str; 5] = ["quick", "default", "cruel", "leases", "canary"];
 fn reads_back(plan: &Plan) {
     let text = write(plan);
     match read(&text) {
-        Ok((again, _)) => assert_eq!(&again, plan, "{text}"),
+        Ok((mut again, _)) => {
+            // The text also marks the operations that are certain to be refused.
+            again.faults.iter_mut().zip(&plan.faults).for_each(|(read, drawn)| read.refused &= drawn.refused);
+            assert_eq!(&again, plan, "{text}");
+        }
         Err(errors) => panic!("{}", errors.render("drawn", &text, false)),
     }
 }

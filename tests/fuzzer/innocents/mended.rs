@@ -25,7 +25,7 @@ fn an_expectation_is_judged_only_if_its_premises_hold_for_all_nodes_and_througho
     ] {
         let report = report(&plan(&assuming(premise)));
         assert_eq!((report.verdict, report.expectations[0].verdict), wanted, "{premise}");
-        assert_eq!(report.liveness_not_judged().is_some_and(|why| why.contains("waived")), wanted == waived);
+        assert_eq!(report.untested.iter().any(|untested| untested.why.contains("waived")), wanted == waived);
     }
 }
 

@@ -18,7 +18,7 @@ fn situation(cluster: &str, faults: &str, expect: &str) -> Plan {
     read_back(&format!(
         r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
             clients: (count: 4, start: "500ms", arrival: OpenLoop(rate: 100), timeout: "3s"),
-            faults: [{faults}], expect: [{expect}])"#
+            faults: [{faults}], allow_data_loss: true, expect: [{expect}])"#
     ))
 }
 

@@ -72,7 +72,8 @@ fn run_block(name: &str) {
         let text = format!(
             r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
                     clients: (count: 4, start: "500ms", {arrival} {clients}),
-                    network: ({network}), faults: [{faults}], storm: [{storm}], expect: [{expect}])"#
+                    network: ({network}), faults: [{faults}], storm: [{storm}], expect: [{expect}],
+                    allow_data_loss: true)"#
         );
         wrong.extend(deviation(&text, key, value.trim()).map(|found| format!("{line}\n    {found}")));
     }

@@ -17,7 +17,8 @@ use std::ops::{ControlFlow, Range};
 /// Fuzzes a scenario, like `squall fuzz SCENARIO`. The first page of the crate `squall` has an example.
 ///
 /// Each seed replaces the scenario's faults with a random failure, and checks the safety rules and the
-/// scenario's expectations. The failure mode `as-written` runs the scenario itself. Nothing is printed or written.
+/// scenario's expectations. The failure mode `as-written` runs the scenario itself. Nothing is printed or
+/// written.
 #[must_use]
 pub struct Fuzzer {
     testbed: Testbed,

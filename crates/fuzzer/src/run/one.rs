@@ -205,10 +205,10 @@ pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -
 /// The acknowledged writes that a run with these options lost. If there may be any, the run is made once
 /// more.
 pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Option<LostWrites> {
-    if report.nondeterminism.is_some() || !WriteAudit::is_needed(report) {
+    if report.nondeterminism.is_some() || !report.may_have_lost_writes() {
         return None;
     }
-    let mut audit = WriteAudit::new(plan, report);
+    let mut audit = WriteAudit::new(plan, report.counters.records);
     // If the world panics, the records up to the panic still count.
     let _ = watch(plan, plan.seed, &mut audit, &options.again());
     audit.lost()

@@ -83,6 +83,7 @@ pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kin
             lines.push(format!("{}: {}.", expected.text, expected.why));
         }
     }
+    lines.push(format!("version: {}", env!("CARGO_PKG_VERSION")));
     lines.push(format!("digest: {}", report.digest));
     lines.extend(report.implementation.guest_package().map(|package| format!("by: {package}")));
     if let (Some(evidence), Some(_)) = (&report.evidence, signature.rule()) {

@@ -1,7 +1,7 @@
 //! The parts of a scenario that a run did not put to the test.
 //!
-//! One seed may miss a fault or a premise by chance, so such a run keeps its pass as one of many. But a scenario
-//! has no verdict if *all* its runs left the same part untested.
+//! One seed may miss a fault or a premise by chance, so such a run keeps its pass as one of many. But a
+//! scenario has no verdict if *all* its runs left the same part untested.
 
 use super::expectations::{Expected, Judgement};
 use crate::measure::faults::FaultSpan;
@@ -64,7 +64,7 @@ impl Tested<'_> {
 
         let asking = self.orders.iter().filter_map(|order| Some(self.faults.get(order.fault?)?.source));
         let operations = SortedSet::from_iter(asking).into_iter();
-        let parts = [(Part::Faults, self.no_fault_began()), (Part::Expectations, self.nothing_was_judged())];
+        let parts = [(Part::Expectations, self.nothing_was_judged()), (Part::Faults, self.no_fault_began())];
         let operations = operations.map(|source| (Part::Operation(source), self.was_in_vain(source)));
         parts
             .into_iter()

@@ -1,8 +1,8 @@
 //! The one rule that no fault waives: clients keep their data.
 //!
 //! Faults that break Raft's assumptions waive its rules, and so does an expected violation. But whoever reads
-//! only an exit code takes a pass for "no data was lost". So a run fails if it loses an acknowledged write, or
-//! if replicas apply different commands, unless its scenario says that it is meant to show this.
+//! only an exit code takes a pass for "no data was lost". So a run fails if it loses an acknowledged write,
+//! or if replicas apply different commands, unless its scenario says that it is meant to show this.
 
 use super::lost_writes::WriteAudit;
 use squall_core::check::{Check, Property, Verdict, Violation};

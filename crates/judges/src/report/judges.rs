@@ -68,7 +68,7 @@ impl Judges {
             checkers,
             promised_options,
             contracts: strict.defences.then(|| Box::new(Contracts::new(plan))),
-            audit: data_safety::needs_audit(plan).then(|| Box::new(WriteAudit::of_whole_run(plan))),
+            audit: data_safety::needs_audit(plan).then(|| Box::new(WriteAudit::new(plan, u64::MAX))),
             metrics: Metrics::new(plan),
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),

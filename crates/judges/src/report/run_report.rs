@@ -9,7 +9,7 @@ use crate::blame::{self, outage::Outage};
 use crate::expect::expectations::{Excuse, Expected, Judgement};
 use crate::expect::untested::{Tested, Untested};
 use crate::expect::vacuity;
-use crate::expect::waivers::{self, Waiver};
+use crate::expect::waivers::{self, Waived, Waiver};
 use crate::measure::breakers::OneBreaker;
 use crate::measure::counters::Counters;
 use crate::measure::elections::{self, Election};
@@ -27,11 +27,11 @@ use crate::measure::timeline::Timelines;
 use crate::words::invocation::{Invocation, arguments_for, option_for, program_for};
 use crate::words::{format, parameters};
 use serde::Serialize;
-use squall_core::check::{Check, Verdict};
+use squall_core::check::{Check, Property, Verdict};
 use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::plan::{Expectation, Implementation, Plan};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::Digest;
+use squall_core::trace::{ActionKind, Digest};
 
 /// The report on one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -233,6 +233,20 @@ impl Report {
     /// Whether the verdict is anything but a pass.
     pub fn failed(&self) -> bool {
         self.verdict != RunVerdict::Pass
+    }
+
+    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without
+    /// breaking one.
+    pub fn may_have_lost_writes(&self) -> bool {
+        use ActionKind::{Amnesia, CopyDisk, Diverge, Reinstall, Wipe};
+        let is_broken = |check: &Check| {
+            matches!(check.verdict, Verdict::Violated(_)) && check.name != Property::Linearizability.name()
+        };
+        let destroys =
+            |fault: &FaultSpan| matches!(fault.action, Amnesia | CopyDisk | Diverge | Reinstall | Wipe);
+        let is_misled = self.waivers.iter().any(|waiver| waiver.what == Waived::SafetyOfTheLiving);
+        self.service.done > 0
+            && (self.checks.iter().any(is_broken) || self.faults.iter().any(destroys) || is_misled)
     }
 
     /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.

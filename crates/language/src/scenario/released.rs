@@ -1,7 +1,7 @@
 //! Findings and resolved runs that releases up to 0.1.21 wrote keep their verdicts.
 //!
-//! These releases passed a run that lost data under a waiver, or that tested nothing. Their files could not say
-//! that this is meant, so the reader says it for them.
+//! These releases passed a run that lost data under a waiver, or that tested nothing. Their files could not
+//! say that this is meant, so the reader says it for them.
 
 use squall_core::plan::Plan;
 
@@ -10,8 +10,10 @@ const LAST_LENIENT: [u64; 3] = [0, 1, 21];
 
 /// Adds to a plan what its `text` would say if this version had written it.
 pub(super) fn keep_verdict(plan: &mut Plan, text: &str) {
-    let is_resolved = is_old_resolved_run(text);
-    let is_finding = plan.found.as_ref().is_some_and(|found| is_lenient(&found.version));
+    let origin = first_line_without_version(text).unwrap_or_default();
+    let is_resolved = origin.ends_with(", every fault as it happened.");
+    let is_shrunk = origin.starts_with("// Shrunk from ") && origin.contains(" with seed ");
+    let is_finding = is_shrunk || plan.found.as_ref().is_some_and(|found| is_lenient(&found.version));
 
     plan.extras.allows_data_loss |= (is_resolved || is_finding) && plan.can_lose_data();
     plan.extras.passes_untested = is_resolved;
@@ -23,13 +25,11 @@ fn is_lenient(version: &str) -> bool {
     numbers.collect::<Result<Vec<u64>, _>>().is_ok_and(|numbers| numbers[..] <= LAST_LENIENT[..])
 }
 
-/// Whether the text begins as a resolved run does. Later releases name their version before the verdict.
-fn is_old_resolved_run(text: &str) -> bool {
-    let mut lines = text.lines().map(str::trim);
-    lines
-        .next()
-        .is_some_and(|line| line.starts_with("// ") && line.ends_with(", every fault as it happened."))
-        && lines.next().is_some_and(|line| line.starts_with("// verdict: "))
+/// The first line of the text, unless the comment at its head names a version, as that of later releases
+/// does.
+fn first_line_without_version(text: &str) -> Option<&str> {
+    let mut head = text.lines().map(str::trim).take_while(|line| line.starts_with("//"));
+    head.next().filter(|_| head.all(|line| !line.starts_with("// version: ")))
 }
 
 #[cfg(test)]
@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn only_resolved_runs_without_a_version_keep_the_old_rules() {
+    fn only_resolved_and_shrunk_runs_without_a_version_keep_the_old_rules() {
         let first = "// a.ron with seed 1, every fault as it happened.\r\n";
         assert_eq!(leniency(&format!("{first}// verdict: pass\n"), "Amnesia", ""), (true, true));
         assert_eq!(
@@ -70,5 +70,9 @@ mod tests {
             (false, false)
         );
         assert_eq!(leniency("", "Amnesia", ""), (false, false));
+
+        let first = "// Shrunk from a.ron with seed 1.\n// It fails by: livelock.\n";
+        assert_eq!(leniency(first, "Amnesia", ""), (true, false));
+        assert_eq!(leniency(&format!("{first}// version: 0.1.22\n"), "Amnesia", ""), (false, false));
     }
 }

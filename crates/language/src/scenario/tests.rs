@@ -293,7 +293,11 @@ fn a_plan_reads_back_as_it_was_written() {
             // Most of these plans would run for years.
             match understand(&text, None, |_, _| ()) {
                 Ok((again, _)) => {
-                    prop_assert_eq!(&again, &plan);
+                    let mut marked = plan.clone();
+                    for (fault, is_certain) in marked.faults.iter_mut().zip(validate::refused(&plan)) {
+                        fault.refused |= is_certain;
+                    }
+                    prop_assert_eq!(&again, &marked);
                     prop_assert_eq!(write(&again), text);
                 }
                 Err(errors) => prop_assert!(false, "{}", errors.render("written.ron", &text, false)),

@@ -12,7 +12,8 @@ use super::{left_to_library, meaning_of};
 use squall_core::plan::{self, Cpu, Extras, Plan};
 use std::num::NonZeroU64;
 
-/// Writes a plan as a scenario that reads back as exactly this plan.
+/// Writes a plan as a scenario that reads back as exactly this plan, except that each operation which is
+/// certain to be refused says so.
 ///
 /// # Panics
 /// If the plan breaks its own rules: a link that ends at many nodes, a name or a fault that is not there, a

@@ -12,26 +12,23 @@
 //! replaced it. Corrupted and forged messages do that.
 //!
 //! The audit keeps every entry and every write. So it joins the judges only where a verdict may depend on it.
-//! Otherwise it watches a second run, if the first one [may have lost writes](WriteAudit::is_needed).
+//! Otherwise it watches a second run, if the first one may have lost writes.
 
 mod answers;
 mod logs;
 mod stores;
 
-use super::run_report::Report;
-use crate::expect::waivers::Waived;
 use crate::measure::leadership::{Change, Places};
 use crate::words::format::{count, counted, moment};
 use answers::{Answers, Write};
 use logs::{Logs, Replica};
 use serde::Serialize;
-use squall_core::check::{Check, Verdict};
 use squall_core::ids::{Address, NodeId, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Hidden, Software};
 use squall_core::time::Time;
-use squall_core::trace::{ActionKind, Body, Observer, Record, Stimulus};
+use squall_core::trace::{Body, Observer, Record, Stimulus};
 use std::fmt;
 use stores::{Divergence, Stores};
 
@@ -118,15 +115,11 @@ struct Reign {
 }
 
 impl WriteAudit {
-    /// An audit of the run that this report is about. It ends with the last record of that run.
-    pub fn new(plan: &Plan, report: &Report) -> Self {
-        Self { records: report.counters.records, ..Self::of_whole_run(plan) }
-    }
-
-    pub(super) fn of_whole_run(plan: &Plan) -> Self {
+    /// An audit of a run of this plan. It ends after this many records.
+    pub fn new(plan: &Plan, records: u64) -> Self {
         let nodes = plan.cluster.nodes() as usize;
         Self {
-            records: u64::MAX,
+            records,
             seen: 0,
             latest: None,
             damage: None,
@@ -138,21 +131,6 @@ impl WriteAudit {
             led: vec![None; nodes],
             committer: None,
         }
-    }
-
-    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without
-    /// breaking one.
-    pub fn is_needed(report: &Report) -> bool {
-        use ActionKind::{Amnesia, CopyDisk, Diverge, Reinstall, Wipe};
-        let is_broken = |check: &Check| {
-            matches!(check.verdict, Verdict::Violated(_)) && check.name != Property::Linearizability.name()
-        };
-        let destroys = |action| matches!(action, Amnesia | CopyDisk | Diverge | Reinstall | Wipe);
-        let is_misled = report.waivers.iter().any(|waiver| waiver.what == Waived::SafetyOfTheLiving);
-        report.service.done > 0
-            && (report.checks.iter().any(is_broken)
-                || report.faults.iter().any(|it| destroys(it.action))
-                || is_misled)
     }
 
     /// The writes that are lost after the last record; none if all are there.
@@ -201,8 +179,8 @@ impl WriteAudit {
         self.stores.divergence.filter(|_| !self.hidden.hides(Property::CommittedChain))
     }
 
-    /// The record to blame for lost writes, and its time. No record shows the loss itself, so it is the last one
-    /// that destroyed data, or else the last of all.
+    /// The record to blame for lost writes, and its time. No record shows the loss itself, so it is the last
+    /// one that destroyed data, or else the last of all.
     pub(super) fn last_damage(&self) -> Option<(RecordId, Time)> {
         self.damage.or(self.latest)
     }

@@ -104,8 +104,8 @@ impl Stores {
         }
     }
 
-    /// Whether this write of a client was never stored as it was asked for, or was replaced by one that nobody
-    /// asked for. That is not known of software with a state machine of its own.
+    /// Whether this write of a client was never stored as it was asked for, or was replaced by one that
+    /// nobody asked for. That is not known of software with a state machine of its own.
     pub(super) fn lack(&self, request: Operation) -> bool {
         !self.applied.is_empty() && assignment(request).is_some_and(|write| !self.stored.contains(&write))
     }
