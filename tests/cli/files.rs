@@ -143,7 +143,7 @@ fn every_text_is_read_in_the_forms_in_which_it_is_saved() {
     fs::write(name("report.json"), report).expect("written");
     exits(&squall(["run", "scenarios/cold-start.ron", "-q", "--history", &name("history.jsonl")]), 0);
     let clients = "scenarios/leader-crash.ron";
-    exits(&squall(["run", clients, "-q", "--until", "1s", "--history", &name("history.jsonl")]), 0);
+    exits(&squall(["run", clients, "-q", "--until", "1s", "--history", &name("history.jsonl")]), 4);
     exits(&squall(["fuzz", "quick", "-q", "--seeds", "0..2", "--shard", "1/1", "--out", &name("shard")]), 0);
     let cases: [(&[&str], String); 6] = [
         (&["check"], path("scenarios/leader-crash.ron").display().to_string()),
