@@ -131,7 +131,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         output.diagnose(&format_args!(
             "interrupted: {finished} of {of} cells are finished and kept in {folder}; resume with `{again}`"
         ));
-        return Ok(Status::Failed);
+        return Ok(Status::Failed.worst(results.verdict().into()));
     }
 
     folder::write_all(&results, &out)?;

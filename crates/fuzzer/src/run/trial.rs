@@ -63,7 +63,7 @@ pub fn judged_trial(
 
     // A report would take longer than such a short run, so it is made only where there is something to judge.
     let is_clean = |check: &Check| matches!(check.verdict, Verdict::Held(_) | Verdict::Vacuous);
-    if watch.is_done() && judges.verdicts().iter().all(is_clean) {
+    if watch.is_done() && judges.audit().is_none() && judges.verdicts().iter().all(is_clean) {
         return Ok((trial, None));
     }
     let until = watch.is_done().then(|| end.time + Duration::from_nanos(1));
