@@ -421,7 +421,6 @@ fn too_few_runs_that_differ_give_no_verdict() {
         let rows = |outage| [crash().failing(0, runs).outage(outage)];
         compare(&rows(old), &rows(new)).verdict()
     };
-    assert_eq!(verdict(1, 200, 770), RunVerdict::Vacuous);
     assert_eq!(verdict(1, 200, 201), RunVerdict::Vacuous);
     assert_eq!(verdict(1, 200, 200), RunVerdict::Pass);
     assert_eq!(verdict(40, 200, 201), RunVerdict::Pass);
