@@ -5,6 +5,7 @@ use super::metric::{DOWNTIME, LEADERLESS};
 use super::{Metric, Pairs, SIDE_EFFECT_ERROR, Trial};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
+use squall_core::property::Property;
 use squall_core::statistics::mean;
 use squall_judges::report::format::counted;
 use squall_judges::report::{RunVerdict, Untested};
@@ -98,11 +99,12 @@ impl Trials {
         self.change_from(old, figure).rose(0.0, SIDE_EFFECT_ERROR)
     }
 
-    /// Whether these runs break a rule of safety or panic, and the `old` ones don't. A rule counts even if
-    /// the scenario waives it.
+    /// Whether these runs break a rule of safety or panic, and the `old` ones don't. A wrong answer to a
+    /// client counts even if the scenario allows it.
     pub(crate) fn break_safety(&self, old: &Self) -> bool {
         let is_new = |harm: fn(&Trial) -> bool| self.0.iter().any(harm) && !old.0.iter().any(harm);
-        is_new(Trial::is_unsafe) || is_new(|trial| !trial.broken_rules.is_empty())
+        is_new(Trial::is_unsafe)
+            || is_new(|trial| trial.broken_rules.contains(&Property::Linearizability.name()))
     }
 
     /// Whether these runs miss an expectation less often than the `other` ones only because they are slower.

@@ -17,15 +17,15 @@ use squall_judges::report::format::{count, counted, percent};
 pub fn json(results: &Results, host: Option<&Host>) -> String {
     #[derive(Serialize)]
     struct Document<'a> {
-        conclusion: Vec<String>,
         study: &'a Results,
+        conclusion: Vec<String>,
         percentiles: Vec<&'static str>,
         #[serde(skip_serializing_if = "Option::is_none")]
         host: Option<&'a Host>,
     }
     let percentiles = PERCENTILES.map(|(name, _)| name).to_vec();
     let text =
-        versioned(&Document { conclusion: summary(results).sentences, study: results, percentiles, host });
+        versioned(&Document { study: results, conclusion: summary(results).sentences, percentiles, host });
     format!("{},\n  \"each\": {}\n}}\n", text.trim_end_matches("\n}"), each(results))
 }
 

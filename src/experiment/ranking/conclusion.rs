@@ -19,8 +19,7 @@ pub(crate) enum SweepConclusion {
     Loads { served: Option<usize>, overloaded: Option<usize> },
     /// These combinations broke safety rules. That `is_allowed` if none of their runs failed.
     Unsafe { combinations: Vec<usize>, is_allowed: bool },
-    /// These combinations lack a guarantee that another keeps. Each `is_faster` than the best one, or not
-    /// all.
+    /// These combinations lack a guarantee that another keeps. `is_faster` if each is, against the best.
     GivesUp { combinations: Vec<usize>, guarantee: Guarantee, is_faster: bool },
     /// The real system refuses the timers of these combinations, all by the same rule.
     Refused(Vec<usize>),
