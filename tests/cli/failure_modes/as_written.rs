@@ -1,7 +1,7 @@
 //! The table and the gate see what `squall run` sees.
 
 use super::baseline::ruled;
-use super::{Cluster, GOAL, exits, named, squall};
+use super::{Cluster, GOAL, exits, named, squall, stdout};
 
 const ONLY: &str = "--only=as-written";
 
@@ -64,5 +64,8 @@ fn no_file_may_lose_writes_in_a_table() {
     let wipe = r#"allow_data_loss: true, faults: [(at: "5s", for: "1s", do: Wipe(All))]"#;
     let cluster = Cluster::new("voters: 3", wipe);
     exits(&squall(["run", &cluster.file]), 0);
-    exits(&cluster.fuzz(&[ONLY, "--seeds=0..1", "--accept=as-written"]), 1);
+
+    let output = cluster.fuzz(&[ONLY, "--seeds=0..1", "--accept=as-written"]);
+    exits(&output, 1);
+    assert!(!stdout(&output).contains("allow_data_loss"), "that line would not help");
 }

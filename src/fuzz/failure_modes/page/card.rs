@@ -56,7 +56,7 @@ impl Card<'_> {
                 }
                 @if row.only_informs() {
                     dt { "Assumption" }
-                    dd { (code("The capacity of a node is assumed. Set `cluster.host.cost_per_frame` to make this failure mode count.")) }
+                    dd { (code("The capacity of a node is assumed. Set `cluster.host.cost_per_frame` to apply your goal.")) }
                 }
                 @if let Some(result) = content.with_plan(row) { dt { "With the plan" } dd { (result) } }
             }

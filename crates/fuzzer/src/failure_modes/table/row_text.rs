@@ -8,8 +8,8 @@ use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::run::late_recovery::FOLLOW_UP;
 use squall_core::plan::{Action, Integrity};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, moment};
+use squall_judges::report::{ALLOW_DATA_LOSS, RunVerdict};
 
 impl Row {
     /// How many of its runs failed.
@@ -62,6 +62,11 @@ impl Row {
     /// The reason of a broken rule ends with its exact time, which a sentence gives in milliseconds.
     fn reason_for_reader(&self) -> String {
         let reason = self.reason.as_deref().unwrap_or_default();
+
+        // No table allows the loss of data, so the last sentence of such a reason would not help.
+        let harm = reason.rsplit_once(". ").filter(|(_, advice)| advice.contains(ALLOW_DATA_LOSS));
+        let reason = harm.map_or(reason, |(harm, _)| harm);
+
         let timed =
             reason.rsplit_once(" at ").and_then(|(what, time)| Some((what, time.parse::<Duration>().ok()?)));
         let Some((what, time)) = timed else { return reason.into() };
