@@ -96,6 +96,7 @@ fn an_unsafe_cell_is_not_best_and_fails_the_study_unless_its_settings_allow_that
             assert!(text.contains(answer) && text.contains("such as linearizability with seed"), "{text}");
         }
         assert_eq!(parsed(&out)["study"]["cells"][0]["unsafe_trials"], 0);
+        assert_eq!(parsed(&out)["verdict"] == "safety", code == 1);
     }
 }
 

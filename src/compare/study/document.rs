@@ -9,8 +9,8 @@ use crate::render::page::capitalised;
 use crate::render::times::short_mean;
 use serde::Serialize;
 use squall_core::statistics::Missing;
-use squall_judges::report::Host;
 use squall_judges::report::format::{count, counted, percent};
+use squall_judges::report::{Host, RunVerdict};
 
 /// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single
 /// trials, for each cell and quantity; null where a trial did not show it.
@@ -19,13 +19,22 @@ pub fn json(results: &Results, host: Option<&Host>) -> String {
     struct Document<'a> {
         study: &'a Results,
         conclusion: Vec<String>,
+        /// Only a failure, since a study that checks no goal can't pass.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        verdict: Option<RunVerdict>,
         percentiles: Vec<&'static str>,
         #[serde(skip_serializing_if = "Option::is_none")]
         host: Option<&'a Host>,
     }
     let percentiles = PERCENTILES.map(|(name, _)| name).to_vec();
-    let text =
-        versioned(&Document { study: results, conclusion: summary(results).sentences, percentiles, host });
+    let verdict = Some(results.verdict()).filter(|verdict| *verdict != RunVerdict::Pass);
+    let text = versioned(&Document {
+        study: results,
+        conclusion: summary(results).sentences,
+        verdict,
+        percentiles,
+        host,
+    });
     format!("{},\n  \"each\": {}\n}}\n", text.trim_end_matches("\n}"), each(results))
 }
 
