@@ -219,7 +219,7 @@ fn all_forms_are_written_as_they_are_printed() {
     for (form, extension) in [("markdown", "md"), ("html", "html"), ("json", "json")] {
         let printed = compared(&[SHORT, "--out", name, "--form", form]);
         let written = std::fs::read_to_string(out.join("comparison").with_extension(extension));
-        let written = written.expect("a file");
+        let written = super::as_printed(&written.expect("a file"));
         assert_eq!(written.split("\n<!-- Once you edit").next(), Some(&*printed), "{form}");
     }
     assert!(out.join("comparison.txt").is_file());

@@ -239,7 +239,10 @@ fn run_prints_the_pages_that_it_writes() {
     let printed = |line: &str| stdout(&desk.squall(line));
     let written = |file: &str| fs::read_to_string(desk.0.path().join(file)).expect("a report");
 
-    assert_eq!(printed("run good.ron --seeds 0..2 --form html -o many"), written("many/good.html"));
+    assert_eq!(
+        printed("run good.ron --seeds 0..2 --form html -o many"),
+        super::as_printed(&written("many/good.html"))
+    );
     assert!(printed("run good.ron --seeds 0..2 --form markdown").starts_with("# cold-start\n"));
     assert!(printed("run unsafe.ron --form markdown").contains("**Verdict: safety violated**"));
     assert!(printed("run good.ron --form html").contains("<svg"));

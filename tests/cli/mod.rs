@@ -499,3 +499,9 @@ fn the_library_replays_a_seed_as_the_command_does() {
     let printed = stdout(&squall(["run", "leader-crash", "--seed", "7"]));
     assert_eq!((report.seed, report.digest.to_string().as_str()), (7, digest(&printed)));
 }
+
+/// A page or a JSON report as it is printed: without the checksum that its file has.
+fn as_printed(document: &str) -> String {
+    let checksum = r#"<!-- squall-checksum-\w+ -->|,\n  "checksum": "squall-checksum-\w+""#;
+    regex::Regex::new(checksum).expect("a pattern").replace(document, "").into_owned()
+}

@@ -284,6 +284,21 @@ fn a_report_is_kept_once_it_is_edited_but_not_for_its_line_endings() {
 }
 
 #[test]
+fn a_page_a_picture_and_json_are_kept_once_they_are_edited_within() {
+    let (desk, line) = (Desk::new(), "run mine.ron --out out");
+    exits(&desk.squall(line), 0);
+
+    for form in ["html", "page.html", "svg", "json"] {
+        let file = desk.path(&format!("out/mine.{form}"));
+        let text = fs::read_to_string(&file).expect("a report");
+        desk.assert_refuses(line, &file, &text.replacen('1', "2", 1));
+
+        fs::write(&file, text.replace('\n', "\r\n")).expect("written");
+        exits(&desk.squall(line), 0);
+    }
+}
+
+#[test]
 fn the_unmarked_reports_of_earlier_releases_are_replaced() {
     let desk = Desk::new();
     fs::create_dir(desk.path("out")).expect("made");

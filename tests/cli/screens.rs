@@ -199,5 +199,5 @@ fn a_fuzz_run_has_a_page_with_the_replay_of_each_finding() {
 fn the_picture_in_the_tutorial_is_up_to_date() {
     let folder = Folder::new();
     folder.squall("run cures/overload cures/overload-cured --seeds 0..20 --out .");
-    generated("docs/overload.svg", &folder.read("comparison.svg"));
+    generated("docs/overload.svg", &super::as_printed(&folder.read("comparison.svg")));
 }

@@ -62,7 +62,7 @@ fn the_page_about_merged_results_shows_what_was_found() {
             &without_regressions(["merge", "--quiet", "--out", text(&out), text(inputs[0]), text(inputs[1])]),
             1,
         );
-        page(&out).replace(text(folder.path()), "")
+        super::as_printed(&page(&out)).replace(text(folder.path()), "")
     });
     assert_eq!(pages[0], pages[1]);
     let page = &pages[0];

@@ -57,7 +57,8 @@ fn results_do_not_depend_on_the_jobs_and_come_in_all_forms() {
     let (one, two) = (parsed(&out("one")), parsed(&out("two")));
     assert_eq!((&one["study"], &one["each"]), (&two["study"], &two["each"]));
     let html = study(&file, &out("one"), &["--form", "html", "--quiet"]);
-    assert_eq!(stdout(&html), fs::read_to_string(out("one").join("results.html")).expect("a file"));
+    let written = fs::read_to_string(out("one").join("results.html")).expect("a file");
+    assert_eq!(stdout(&html), super::as_printed(&written));
     for part in [
         "<title>small one: 4 cells, 70 trials each</title>",
         "Distribution of total, voters 3",

@@ -9,10 +9,11 @@
 //! | a report as JSON | it is one document, whose `generator` names Squall |
 //! | any other report | it begins with Squall's header, and ends as that format does |
 //!
-//! A mark elsewhere in a file counts for nothing, since notes may quote it. `unmarked` knows the reports of
-//! the releases before these marks.
+//! Pages, pictures and JSON reports must also fit their checksum, if they have one. A mark elsewhere in a
+//! file counts for nothing, since notes may quote it. `unmarked` knows the reports of the releases before
+//! these marks.
 
-use super::seal::{Seal, Syntax};
+use super::seal::{Seal, Syntax, is_edited_document};
 use super::unmarked;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -144,7 +145,13 @@ impl Kind {
         };
 
         let seal = if is_sealed { Seal::of_text(&text) } else { Seal::Missing };
-        if seal == Seal::Broken || seal == Seal::Intact(Syntax::Planned) && self != Self::Planned {
+        let is_edited = match self {
+            Self::Page | Self::Picture | Self::Json | Self::Table => std::fs::read(path).is_ok_and(|whole| {
+                is_edited_document(String::from_utf8_lossy(&whole).trim_start_matches(MARK))
+            }),
+            _ => seal == Seal::Broken || seal == Seal::Intact(Syntax::Planned) && self != Self::Planned,
+        };
+        if is_edited {
             return Some("was edited after Squall wrote it".into());
         }
         if self.is_scenario() && seal == Seal::Missing {

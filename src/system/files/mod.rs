@@ -83,6 +83,7 @@ pub(crate) fn create_folder(folder: &Path) -> anyhow::Result<()> {
 /// Writes a file whole, or not at all.
 pub(crate) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
     let mut file = NewFile::create(path)?;
+    let text = seal::sealed_document(text);
     file.write_all(text.as_bytes()).map_err(|e| error(path, format!("can't be written: {}", plain(&e))))?;
     Ok(file.commit()?)
 }

@@ -1,6 +1,7 @@
 //! The file of an HTML page, which is opened before the run that it shows.
 
 use super::NewFile;
+use super::seal::sealed_document;
 use anyhow::Context;
 use squall_fuzzer::runner::FileError;
 use std::io::Write;
@@ -21,7 +22,7 @@ impl PageFile {
 
     /// Puts the page in its place.
     pub(crate) fn end(mut self, page: &str) -> anyhow::Result<()> {
-        let written = self.file.write_all(page.as_bytes());
+        let written = self.file.write_all(sealed_document(page).as_bytes());
         written.with_context(|| format!("{}: can't be written", self.path.display()))?;
         Ok(self.file.commit()?)
     }

@@ -1,11 +1,15 @@
-//! The last line of a generated text. It marks the file as Squall's, and shows whether somebody edited it.
+//! The checksum at the end of a generated text. It marks the file as Squall's, and shows whether somebody edited it.
 //!
 //! Users add their own faults to a scenario, and their notes to a report. A command that is repeated must not
 //! replace that work.
 
+use std::borrow::Cow;
 use xxhash_rust::xxh3::xxh3_64;
 
 const NOTICE: &str = "Once you edit this file, Squall will not replace it. Checksum: ";
+
+/// What precedes the checksum in a document. Documents may quote a scenario, and with it the other notice.
+const DOCUMENT_MARK: &str = "squall-checksum-";
 
 /// How a file's format sets the last line apart from the content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,4 +100,34 @@ pub(crate) fn sealed_report(form: &str, report: String) -> String {
         "md" => Syntax::Markdown.sealed(&report),
         _ => report,
     }
+}
+
+/// A page, a picture or a JSON report with a checksum before its closing tag or brace. Other texts stay as
+/// they are.
+pub(super) fn sealed_document(text: &str) -> Cow<'_, str> {
+    let is_report = || text.lines().take(4).any(|line| line == r#"  "generator": "Squall","#);
+    let (open, close, end) = match text {
+        _ if text.starts_with("<!DOCTYPE html>") => ("<!-- ", " -->", "</html>"),
+        _ if text.starts_with("<svg ") => ("<!-- ", " -->", "</svg>"),
+        _ if text.starts_with('{') && is_report() => (",\n  \"checksum\": \"", "\"", "\n}"),
+        _ => return text.into(),
+    };
+    let Some(content) = text.trim_end().strip_suffix(end) else { return text.into() };
+
+    let before = format!("{content}{open}{DOCUMENT_MARK}");
+    let after = format!("{close}{}", &text[content.len()..]);
+    format!("{before}{}{after}", checksum_between(&before, &after)).into()
+}
+
+/// Whether a document no longer fits its checksum. Those of releases up to 0.1.21 have none.
+pub(super) fn is_edited_document(text: &str) -> bool {
+    let Some(mark) = text.rfind(DOCUMENT_MARK) else { return false };
+    let (before, rest) = text.split_at(mark + DOCUMENT_MARK.len());
+    rest.split_at_checked(8).is_none_or(|(checksum, after)| checksum != checksum_between(before, after))
+}
+
+/// The eight digits that belong between these parts of a document, whatever its line endings are.
+fn checksum_between(before: &str, after: &str) -> String {
+    let text = [before, after.trim_end()].concat().replace('\r', "");
+    format!("{:08x}", xxh3_64(text.as_bytes()) as u32)
 }

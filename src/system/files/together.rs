@@ -1,6 +1,6 @@
 //! Writes several files together: all of them, or none.
 
-use super::seal::sealed_report;
+use super::seal::{sealed_document, sealed_report};
 use super::{NewFile, plain};
 use squall_fuzzer::runner::FileError;
 use std::io::Write;
@@ -35,7 +35,7 @@ pub(crate) fn write_forms(folder: &Path, name: &Path, forms: &[(&str, String)]) 
     for (form, content) in forms {
         let place = folder.join(name).with_added_extension(form);
         let mut file = NewFile::create(&place)?;
-        let written = file.write_all(content.as_bytes()).and_then(|()| file.flush());
+        let written = file.write_all(sealed_document(content).as_bytes()).and_then(|()| file.flush());
         written.map_err(|error| FileError {
             path: place,
             message: format!("can't be written, so no form of the report was: {}", plain(&error)),
