@@ -50,7 +50,7 @@ pub(super) struct Arguments {
 const EXAMPLES: &str = "\
 Examples:
   squall compare leader-crash --implementations Squall,RaftRs
-  squall compare 'partial/*' --seeds 0..20 --out compared
+  squall compare 'scenarios/partial/*.ron' --seeds 0..20 --out compared
 
 A scenario that an implementation can't express is marked, not run. Each implementation is compared with the \
 first, seed by seed; with at least 10 seeds, the differences have 95 % intervals. The exit code is 0 whatever the verdicts \

@@ -6,6 +6,7 @@ use super::{Failure, Output};
 use crate::fuzz::campaign::name_after_profile;
 use crate::render::batch::{NotRun, lacking};
 use crate::render::ci::Invalid;
+use crate::run::catalogue::built_in;
 use crate::run::catalogue::names::{ANY, Unread, called, unknown, with_ending};
 use crate::run::catalogue::patterns::paths_for;
 use squall_core::plan::{Implementation, Plan, Profile};
@@ -18,7 +19,7 @@ use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 
 pub(super) use crate::run::scenario_runs::Scenario;
 
@@ -233,6 +234,12 @@ pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Resu
 /// The same as it is written.
 pub(super) fn written_text(path: &Path, wanted: &[Language], output: &Output) -> Result<Arc<str>, Unread> {
     if let Some(shipped) = called(path, wanted)? {
+        if built_in::inside(path).is_some() {
+            // A command in the wrong folder must not seem to have run the user's files.
+            static NOTED: Once = Once::new();
+            let note = "note: no folder `scenarios` is here; using the one that comes with Squall";
+            NOTED.call_once(|| output.diagnose(&note));
+        }
         return Ok(shipped.text.into());
     }
     let path = &with_ending(path);
@@ -265,7 +272,8 @@ pub(super) fn beside<'a>(
     let folder = study.parent().filter(|_| study.is_file()).unwrap_or(Path::new("")).to_owned();
     move |path| {
         let file = folder.join(path);
-        let name = if file.exists() {
+        let is_own = built_in::inside(Path::new(path)).is_some() && built_in::is_hidden_in(&folder);
+        let name = if file.exists() || is_own {
             file
         } else {
             called(Path::new(path), &[Language::Scenario])

@@ -75,7 +75,7 @@ impl Given {
 
 const RESOLVED: &str = "\
 Examples:
-  squall resolve storms/everything --seed 7
+  squall resolve scenarios/storms/everything.ron --seed 7
   squall resolve cruel --seed 7 --out seven.ron    (the run that seed 7 draws from the profile)";
 
 const SHRUNKEN: &str = "\

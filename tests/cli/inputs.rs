@@ -7,6 +7,7 @@ use std::process::{Command, Output, Stdio};
 
 const MINE: &str = r#"(format: 1, name: "mine", duration: "1s", cluster: (voters: 3))"#;
 const MISSPELT: &str = r#"(format: 1, name: "misspelt", duratio: "3s")"#;
+const NOTE: &str = "note: no folder `scenarios` is here; using the one that comes with Squall\n";
 
 fn squall_in(folder: &Path, command: &str) -> Output {
     let mut squall = Command::new(env!("CARGO_BIN_EXE_squall"));
@@ -31,28 +32,45 @@ fn folder_with(files: &[(&str, &str)]) -> tempfile::TempDir {
 }
 
 #[test]
-fn a_path_never_stands_for_a_built_in_file() {
+#[ignore = "slow"]
+fn paths_into_the_built_in_folder_work_as_in_the_clone() {
     let empty = folder_with(&[]);
-    for (command, says) in [
-        ("run scenarios/leader-crash.ron", "help: `leader-crash` comes with Squall"),
-        ("run scenarios/leader-crash", "no such file"),
-        ("run ./scenarios/regressions/*.ron", "no file matches"),
-        ("run scenarios/*.ron", "no file matches"),
-        ("run partial/*.ron", "no file matches"),
-        ("run **/*", "no file matches"),
-        ("check scenarios/**/*.ron", "no file matches"),
-        ("fuzz scenarios/profiles/quick.ron", "no such file"),
-        ("study scenarios/studies/lan-crash.ron", "no such file"),
+    for command in [
+        "run scenarios/leader-crash.ron --seed 7",
+        "run ./scenarios/reads/by-l*.ron --quiet",
+        "check scenarios/partial/**/*.ron",
+        "explain scenarios/bugs/vote-not-persisted.ron",
+        "resolve scenarios/profiles/quick.ron --seed 7",
+    ] {
+        let (outside, inside) = (squall_in(empty.path(), command), squall(command.split(' ')));
+        assert_eq!(
+            (outside.status.code(), stdout(&outside)),
+            (inside.status.code(), stdout(&inside)),
+            "{command}"
+        );
+        assert_ne!(outside.status.code(), Some(2), "{command}");
+        assert_eq!(stderr(&outside).matches(NOTE).count(), 1, "{command}");
+        assert!(!stderr(&inside).contains(NOTE), "{command}");
+    }
+    for (command, code, says) in [
+        ("fuzz scenarios/profiles/quick.ron --seeds 0..1", 0, "profile quick"),
+        ("study scenarios/studies/lan-crash.ron --seeds 0..1", 0, "written: "),
+        ("list scenarios/regressions/local-read.ron", 0, ""),
+        ("run scenarios/partial", 2, "write 'scenarios/partial/**/*.ron'"),
+        ("run scenarios/regressions/*.ron", 2, "no file matches"),
+        ("run scenarios/*.ron", 2, "no file matches"),
+        ("check scenarios/**/*.ron", 2, "no file matches"),
+        ("run scenarios/nothing/*.ron", 2, "no file matches"),
+        ("run scenarios/lib.rs", 2, "no such file"),
     ] {
         let output = squall_in(empty.path(), command);
-        exits(&output, 2);
+        exits(&output, code);
         assert!(stderr(&output).contains(says), "{command}: {}", stderr(&output));
     }
-    assert!(stdout(&squall_in(empty.path(), "check reads/by-l*")).starts_with("reads/by-l"));
 }
 
 #[test]
-fn a_path_means_the_users_file_and_a_name_the_built_in_one() {
+fn a_folder_of_scenarios_hides_the_built_in_one() {
     let own = folder_with(&[("scenarios/cold-start.ron", MINE)]);
     let run = |command| squall_in(own.path(), command);
     assert_eq!(stdout(&run("check scenarios/**/*.ron")), "scenarios/cold-start.ron: ok\n");
@@ -63,7 +81,7 @@ fn a_path_means_the_users_file_and_a_name_the_built_in_one() {
     for (command, says) in [
         ("run scenarios/leader-crash.ron", "help: `leader-crash` comes with Squall"),
         ("run scenarios/leader-crash", "no such file"),
-        ("run scenarios/regressions/local-read.ron", "no such file"),
+        ("run scenarios/regressions/local-read.ron", "no such file\nhelp: "),
         ("run scenarios/regressions/*.ron", "no file matches"),
     ] {
         let output = run(command);
@@ -121,24 +139,6 @@ fn an_invalid_regression_is_a_case_beside_those_of_the_hunt() {
 }
 
 #[test]
-fn no_regression_is_skipped_for_its_implementation() {
-    let failing = |cluster: &str| {
-        format!(
-            r#"(format: 1, name: "hasty", duration: "1s", cluster: ({cluster}),
-                expect: [LeaderWithin(bound: "1ms", after: Start)])"#
-        )
-    };
-    for (cluster, hunted, code) in [
-        ("voters: 3, implementation: RaftRs", "Squall", 3),
-        ("voters: 3", "RaftRs", 3),
-        ("voters: 3, raft: (max_learners: 2)", "RaftRs", 2),
-    ] {
-        let folder = folder_with(&[("scenarios/regressions/hasty.ron", &failing(cluster))]);
-        exits(&squall_in(folder.path(), &format!("fuzz quick --seeds 0..1 --implementation {hunted}")), code);
-    }
-}
-
-#[test]
 fn a_merge_names_missing_seeds_and_their_shards() {
     for (hunt, code, missing, help) in [
         ("quick --seeds 0..6 --shard 1/2", 4, "missing: 3 seeds: 1, 3, 5\n", "shard 2/2,"),
@@ -175,5 +175,23 @@ fn retries_without_sessions_are_doubtful_only_if_a_client_writes() {
         let output = squall(["check", &file]);
         exits(&output, 0);
         assert_eq!(stderr(&output).contains("may take effect twice"), writes, "{load}");
+    }
+}
+
+#[test]
+fn no_regression_is_skipped_for_its_implementation() {
+    let failing = |cluster: &str| {
+        format!(
+            r#"(format: 1, name: "hasty", duration: "1s", cluster: ({cluster}),
+                expect: [LeaderWithin(bound: "1ms", after: Start)])"#
+        )
+    };
+    for (cluster, hunted, code) in [
+        ("voters: 3, implementation: RaftRs", "Squall", 3),
+        ("voters: 3", "RaftRs", 3),
+        ("voters: 3, raft: (max_learners: 2)", "RaftRs", 2),
+    ] {
+        let folder = folder_with(&[("scenarios/regressions/hasty.ron", &failing(cluster))]);
+        exits(&squall_in(folder.path(), &format!("fuzz quick --seeds 0..1 --implementation {hunted}")), code);
     }
 }

@@ -144,11 +144,6 @@ fn home(page: &str) -> tempfile::TempDir {
         let name = file.trim_start_matches("settings/");
         fs::copy(path("tests/fixtures").join(file), folder.path().join(name)).expect(file);
     }
-    if page.contains("using one of your scenarios") {
-        let own = "scenarios/leader-crash.ron";
-        fs::create_dir(folder.path().join("scenarios")).expect("made");
-        fs::copy(path(own), folder.path().join(own)).expect(own);
-    }
     for example in pattern(r"(?s)Save this as `([\w.]+)`[^\n]*\n\n```ron\n(.*?)```").captures_iter(page) {
         fs::write(folder.path().join(&example[1]), &example[2]).expect("written");
     }

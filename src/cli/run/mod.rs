@@ -129,7 +129,7 @@ Examples:
   squall run leader-crash --vary voters=3,5,7    (which is best?)
   squall run leader-crash --vary default.latency=1ms,30ms --page plots.html
   squall run cold-start --set clients.count=4 --set cost_per_frame=1ms --vary rate=100,200,400
-  squall run 'partial/*' --quiet
+  squall run 'scenarios/**/*.ron' --quiet
   squall run before.ron after.ron --seeds 0..100    (does the change help?)
   squall run leader-crash --page crash.html    (open it in a browser)
   squall run leader-crash --at 5.1s

@@ -1,7 +1,7 @@
-//! The folder `scenarios` that comes with Squall.
+//! The folder `scenarios` that comes with Squall. Paths into it work wherever the working directory has no
+//! such folder.
 //!
-//! Its files are run by name, never by path: a command in the wrong folder must not pass with other files
-//! than the user's.
+//! A real folder hides the built-in one completely, so that the two never mix.
 
 use glob::{MatchOptions, Pattern};
 use squall_language::scenario::shipped::{self, SHIPPED, Shipped};
@@ -17,9 +17,24 @@ pub(crate) fn inside(path: &Path) -> Option<PathBuf> {
     parts.strip_prefix(FOLDER).ok().map(Path::to_owned)
 }
 
+/// Whether this folder has something of the built-in folder's name. A broken link counts.
+pub(crate) fn is_hidden_in(folder: &Path) -> bool {
+    folder.join(FOLDER).symlink_metadata().is_ok()
+}
+
+/// The rest of a path that leads into the built-in folder, and not into a real one.
+fn reached(path: &Path) -> Option<PathBuf> {
+    inside(path).filter(|_| !is_hidden_in(Path::new("")))
+}
+
+/// The built-in file at this path, such as `scenarios/leader-crash.ron`.
+pub(crate) fn file(path: &Path) -> Option<Shipped> {
+    at(&reached(path)?)
+}
+
 /// The built-in file at this path within the folder.
 pub(crate) fn at(inner: &Path) -> Option<Shipped> {
-    let file = SHIPPED.get_file(inner).filter(|_| inner.extension().is_some_and(|ending| ending == "ron"))?;
+    let file = SHIPPED.get_file(inner).filter(|_| is_ron(inner))?;
     let path = file.path().to_str()?;
     // The regressions are in no list.
     let language =
@@ -27,12 +42,35 @@ pub(crate) fn at(inner: &Path) -> Option<Shipped> {
     Some(Shipped { path, text: file.contents_utf8()?, language })
 }
 
-/// The built-in names that match a pattern such as `partial/*-plain`. It has to begin with a built-in folder.
-pub(crate) fn matching(pattern: &str) -> Vec<PathBuf> {
-    let is_of_names = pattern.split_once('/').is_some_and(|(folder, _)| SHIPPED.get_dir(folder).is_some());
-    let Some(pattern) = Pattern::new(pattern).ok().filter(|_| is_of_names) else { return Vec::new() };
+/// Whether this path is a built-in topic, or a folder in one.
+pub(crate) fn is_folder(path: &Path) -> bool {
+    reached(path).is_some_and(|inner| is_in_topic(&inner) && SHIPPED.get_dir(inner).is_some())
+}
 
+/// The paths of the built-in files that match a pattern within one topic, in no order. Wider patterns, and
+/// those for regressions, are how users name their own files. In the wrong folder they must not pass with
+/// ours.
+pub(crate) fn matching(pattern: &str) -> Vec<PathBuf> {
+    let inner = reached(Path::new(pattern)).filter(|inner| is_in_topic(inner));
+    let pattern = inner.and_then(|inner| Pattern::new(inner.to_str()?).ok());
+    let Some(pattern) = pattern else { return Vec::new() };
     let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
-    let names = shipped::all().into_iter().map(|file| file.full_name());
-    names.filter(|name| pattern.matches_with(name, options)).map(PathBuf::from).collect()
+
+    let mut folders = vec![&SHIPPED];
+    let mut paths = Vec::new();
+    while let Some(folder) = folders.pop() {
+        folders.extend(folder.dirs());
+        let files = folder.files().map(|file| file.path());
+        let files = files.filter(|path| is_ron(path) && pattern.matches_path_with(path, options));
+        paths.extend(files.map(|path| Path::new(FOLDER).join(path)));
+    }
+    paths
+}
+
+fn is_in_topic(inner: &Path) -> bool {
+    inner.iter().next().is_some_and(|topic| topic != "regressions" && SHIPPED.get_dir(topic).is_some())
+}
+
+fn is_ron(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "ron")
 }

@@ -35,7 +35,7 @@ impl std::fmt::Display for Unread {
 /// The shipped file of this name, unless a file of the user has it. Prefers those in one of these languages.
 pub(crate) fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, Unread> {
     if built_in::inside(name).is_some() {
-        return Ok(None);
+        return Ok(built_in::file(&with_ending(name)));
     }
     let Some(name) = name.to_str().filter(|name| !is_file(name)) else { return Ok(None) };
 
@@ -93,7 +93,12 @@ pub(crate) fn unknown(path: &Path, wanted: &[Language]) -> Unread {
 fn help_for_file(path: &Path, similar: Option<&str>) -> Option<String> {
     let is_same =
         |name: &&str| path.file_stem().is_some_and(|stem| Some(stem) == Path::new(name).file_name());
-    similar.filter(is_same).map(|same| format!("`{same}` comes with Squall"))
+    if let Some(same) = similar.filter(is_same) {
+        return Some(format!("`{same}` comes with Squall"));
+    }
+
+    let is_hidden = built_in::inside(path).and_then(|inner| built_in::at(&inner)).is_some();
+    is_hidden.then(|| "your folder `scenarios` hides the one that comes with Squall".into())
 }
 
 /// The shipped file of this name, whichever files the user has.

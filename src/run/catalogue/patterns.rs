@@ -1,4 +1,4 @@
-//! Expands patterns such as `scenarios/**/*.ron` over the user's files, or `partial/*` over built-in names.
+//! Expands patterns such as `scenarios/**/*.ron`, over the user's files and the built-in ones.
 //!
 //! All errors are messages for the user.
 
@@ -20,7 +20,8 @@ pub(crate) fn expand(names: &[PathBuf], is_wanted: impl Fn(&Path) -> bool) -> Re
 /// The files that one name or pattern stands for.
 pub(crate) fn paths_for(name: &Path, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, String> {
     // A folder is an error, unless it has the name of a shipped file.
-    if name.is_dir() && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
+    let is_folder = name.is_dir() || built_in::is_folder(name);
+    if is_folder && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
         let pattern = Path::new(&glob::Pattern::escape(&name.to_string_lossy())).join("**").join("*.ron");
         return Err(format!(
             "{} is a folder; for all scenarios in it write {}, in quotes",
@@ -39,22 +40,19 @@ pub(crate) fn paths_for(name: &Path, is_wanted: impl Fn(&Path) -> bool) -> Resul
 fn matching(pattern: &str, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, String> {
     let paths = glob::glob(pattern).map_err(|error| format!("{pattern} is not a valid pattern: {error}"))?;
 
-    let mut files = Vec::new();
+    let mut files = built_in::matching(pattern);
+    files.retain(|path| is_wanted(path));
     for path in paths {
         let path = path.map_err(|error| error.to_string())?;
         if path.is_file() && is_wanted(&path) {
             files.push(path);
         }
     }
-    if files.is_empty() {
-        files.extend(built_in::matching(pattern).into_iter().filter(|name| is_wanted(name)));
-    }
     files.sort_shared();
 
     if files.is_empty() {
         return Err(format!(
-            "no file matches {pattern}\nhelp: * and ? match within a name, ** matches any folders\n      \
-             a pattern of built-in names has no ending, such as 'partial/*'"
+            "no file matches {pattern}\nhelp: * and ? match within a name, ** matches any folders"
         ));
     }
     Ok(files)
