@@ -1,11 +1,27 @@
 //! The standing of rows and the verdict of a table, on constructed figures.
 
 use super::examples::{ExampleRow, goal, id, row, testbed};
-use squall_fuzzer::failure_modes::{Demand, Excuses, Testbed, verdict_of_table};
+use squall_fuzzer::failure_modes::{Demand, Excuses, RowId, Testbed, verdict_of_table};
 use squall_judges::report::RunVerdict::{self, Expectation, Pass, Safety, Vacuous};
 
 fn verdict(testbed: &Testbed, rows: &[ExampleRow], excuses: &Excuses) -> RunVerdict {
-    verdict_of_table(testbed, &Vec::from_iter(rows.iter().map(ExampleRow::build)), excuses)
+    // Most tests describe only the rows that matter to them.
+    let mut testbed = testbed.clone();
+    testbed.may_lack_rows = true;
+    verdict_of_table(&testbed, &Vec::from_iter(rows.iter().map(ExampleRow::build)), excuses)
+}
+
+#[test]
+fn a_table_that_lacks_any_row_has_no_verdict() {
+    let testbed = testbed(&[]);
+    let all =
+        Vec::from_iter(RowId::all().filter(|id| testbed.can_test(*id)).map(|id| row(id.name()).build()));
+    assert_eq!(verdict_of_table(&testbed, &all, &Excuses::default()), Pass);
+
+    for lacking in &all {
+        let others = Vec::from_iter(all.iter().filter(|row| row.id != lacking.id).cloned());
+        assert_eq!(verdict_of_table(&testbed, &others, &Excuses::default()), Vacuous, "{}", lacking.id);
+    }
 }
 
 #[test]

@@ -18,6 +18,7 @@ const MS: u64 = 1_000_000;
 const PERCENT: u64 = 10_000_000;
 
 const LONGER_FAULTS: [&str; 2] = [r#"("150ms", "300ms")"#, r#"("2s", "4s")"#];
+const PRE_VOTE: [&str; 2] = ["raft: (", "raft: (pre_vote: true, "];
 const MORE_LOAD: [&str; 2] = ["rate: 10", "rate: 20"];
 const OTHER_GOAL: [&str; 2] = [r#"Downtime(at_most: "2s")"#, r#"Downtime(at_most: "1s")"#];
 const FURTHER_GOAL: [&str; 2] = ["expect: [", "expect: [Availability(at_least: 0.9), "];
@@ -468,17 +469,18 @@ fn clusters_run_again_only_if_their_saved_runs_cannot_tell() {
     };
     let old = table(&[crash()]);
     assert!(!needs_runs(&old, &[], &[crash().failing(3, 40)]), "nothing has changed");
-    assert!(!needs_runs(&old, &[MORE_LOAD], &[crash()]), "nothing is in doubt");
-    assert!(!needs_runs(&old, &[MORE_LOAD], &[crash().failing(40, 40)]), "it has regressed");
-    assert!(needs_runs(&old, &[MORE_LOAD], &[crash().failing(3, 40)]), "it may have");
-    assert!(needs_runs(&old, &[MORE_LOAD], &[crash().failing(0, 2)]), "it has few runs");
+    assert!(!needs_runs(&old, &[PRE_VOTE], &[crash()]), "nothing is in doubt");
+    assert!(!needs_runs(&old, &[PRE_VOTE], &[crash().failing(40, 40)]), "it has regressed");
+    assert!(needs_runs(&old, &[PRE_VOTE], &[crash().failing(3, 40)]), "it may have");
+    assert!(needs_runs(&old, &[PRE_VOTE], &[crash().failing(0, 2)]), "it has few runs");
     assert!(needs_runs(&old, &[LONGER_FAULTS], &[crash()]), "it had other faults");
+    assert!(needs_runs(&old, &[MORE_LOAD], &[crash()]), "it had another load");
     assert!(
         needs_runs(&old, &[], &[crash(), row("link-cut").failing(9, 40)]),
         "the old table left that row out"
     );
     assert!(needs_runs(&table(&[]), &[], &[crash()]), "a baseline has no rows");
-    assert!(needs_runs(&of_version(Version::V0_1_12, &[crash()]), &[MORE_LOAD], &[crash()]));
+    assert!(needs_runs(&of_version(Version::V0_1_12, &[crash()]), &[PRE_VOTE], &[crash()]));
 
     let own_software = SavedTable { implementation: "mine".into(), ..old };
     assert!(!needs_runs(&own_software, &[LONGER_FAULTS], &[crash()]));

@@ -31,10 +31,14 @@ pub fn verdict_of_table(testbed: &Testbed, rows: &[Row], excuses: &Excuses) -> R
     weakness.or(of_file).unwrap_or(if is_proved { RunVerdict::Pass } else { RunVerdict::Vacuous })
 }
 
-/// Whether more seeds would test a further failure. They may not give a pair of modes that pass alone.
+/// Whether more seeds would test a further row. If a mode is weak, they may give no pair that counts.
 fn lacks_runs(testbed: &Testbed, rows: &[Row]) -> bool {
-    let lacking = not_tested(testbed, rows);
-    lacking.iter().any(|one| one.needs == NotTested::MORE_SEEDS && one.name != RowId::TwoFaults.name())
+    let may_lack = |name: &str| name == RowId::TwoFaults.name() && rows.iter().any(Row::is_weak);
+    let lacks_calm = testbed.is_asked(RowId::NoFault) && !rows.iter().any(Row::is_calm);
+    lacks_calm
+        || not_tested(testbed, rows)
+            .iter()
+            .any(|one| one.needs == NotTested::MORE_SEEDS && !may_lack(&one.name))
 }
 
 /// Whether the layout has a weakness that the user does not know of.
