@@ -261,6 +261,17 @@ fn studies_with_too_few_seeds_have_no_verdict() {
 }
 
 #[test]
+fn a_cell_that_is_newly_unsafe_is_a_regression() {
+    let bench = Bench::new();
+    let safe = bench.study("safe", &a_study((150, 300), "[3]"), &["--seeds", "0..2"]);
+    let text = fs::read_to_string(&safe).expect("a report");
+    let broken = bench.write("broken.json", &text.replace(r#""unsafe_trials": 0"#, r#""unsafe_trials": 1"#));
+
+    exits(&diff(&safe, &broken, &[]), 3);
+    exits(&diff(&broken, &safe, &[]), 0);
+}
+
+#[test]
 fn studies_are_compared_cell_by_cell_and_seed_by_seed() {
     let bench = Bench::new();
     let short = bench.study("short", &a_study((150, 300), "[3, 5]"), &[]);

@@ -145,17 +145,6 @@ fn a_full_disk_leaves_no_earlier_pass_and_a_shard_can_be_retried() {
 }
 
 #[test]
-fn seeds_that_the_time_did_not_last_for_are_missing() {
-    let desk = Desk::new();
-    for input in ["tiny.ron", "mine.ron --only no-fault"] {
-        let output = desk.squall(&format!("fuzz {input} --seeds 0..100000000 --for 200ms --junit cases.xml"));
-        exits(&output, 4);
-        assert!(!desk.junit_shows_pass(), "{input}");
-        exits(&desk.squall(&format!("fuzz {input} --seeds 0..2 --for 1h")), 0);
-    }
-}
-
-#[test]
 fn a_damaged_shard_costs_no_earlier_report() {
     let desk = Desk::new();
     exits(&desk.squall("fuzz tiny.ron --seeds 0..2 --shard 1/1 --out shards"), 0);

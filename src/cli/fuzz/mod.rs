@@ -87,7 +87,7 @@ pub(super) struct Arguments {
     /// Run one of N shards in an Indexed Job of Kubernetes with N completions.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, conflicts_with = "shard", requires = "seeds")]
     shards: Option<NonZeroU64>,
-    /// Stop after this much real time, such as 60s. If some of --seeds are left then, there is no verdict.
+    /// Stop after this much real time, such as 60s.
     #[arg(long = "for", value_name = "TIME")]
     time: Option<Duration>,
     /// Maximum number of events in a run; a run that needs more fails as a livelock. Unlike --for, this does
@@ -462,8 +462,6 @@ fn tell_ci(
         cases.add_seeds_not_run(&arguments.profile, interruption);
     } else if searched.is_unfinished_shard {
         cases.add_mode("more seeds", &arguments.profile, 0, Some((SEEDS_LEFT.into(), None)));
-    } else if let Some(missing) = campaign.missing_seeds() {
-        cases.add_mode("more seeds", &arguments.profile, 0, Some((missing, None)));
     }
 
     let title = format!("squall fuzz {}{}", campaign.profile, campaign.with());
@@ -501,7 +499,7 @@ fn help_to_cover(implementation: Implementation, covered: &Covered) -> String {
     }
 }
 
-/// How many runs were made, if the hunt was interrupted, ran out of time or is an unfinished shard.
+/// How many runs were made, if the hunt was interrupted or is an unfinished shard.
 fn note_on_early_end(searched: &Searched, planned: Option<u64>) -> Option<String> {
     let total = &searched.campaign.total;
     let made = match planned {
@@ -509,11 +507,6 @@ fn note_on_early_end(searched: &Searched, planned: Option<u64>) -> Option<String
         None => counted(total.runs, "seed"),
     };
     let interrupted = searched.campaign.interrupted.is_some().then(|| format!("interrupted after {made}"));
-    if !searched.campaign.missing.is_empty() {
-        return Some(format!(
-            "the time ran out after {made}\nhelp: raise `--for`, or leave out `--seeds` to test for that time"
-        ));
-    }
     if !searched.is_unfinished_shard {
         return interrupted;
     }

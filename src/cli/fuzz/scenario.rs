@@ -70,7 +70,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         .with_time_limit(arguments.time.map(Duration::nanos));
     let mut runs = TableRuns::new(&testbed, results, &runner, arguments, output);
     let (mut table, pace) = runs.run(&seeds)?;
-    let (lacks_time, limit_reached) = (runs.lacks_time(), runs.limit_reached());
+    let (lacks_time, has_enough_failures) = (runs.lacks_time(), runs.has_enough_failures());
     follow_up(&mut table, &testbed, &runner);
     let has_seeds_left = arguments.is_shard() && (table.runs.len() as u64) < seeds.count();
 
@@ -90,10 +90,11 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         status = Status::Failed;
     } else if lacks_time {
         answer.run_out_of_time();
-    } else if limit_reached.is_some() && answer.verdict == RunVerdict::Pass {
-        // Any of the runs that were not made might have failed.
+    } else if has_enough_failures && answer.verdict == RunVerdict::Pass {
+        // The failures that ended the runs are excused, so they say nothing about the runs that were not
+        // made.
         answer.verdict = RunVerdict::Vacuous;
-        answer.incomplete = limit_reached;
+        answer.incomplete = Some("stopped by --max-failures");
     }
     let troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
     let status = if has_seeds_left { Status::Failed } else { Status::from(answer.verdict).worst(status) };

@@ -42,8 +42,6 @@ pub(super) struct TableRuns<'a> {
     /// The number of drawn runs in the rows of the table, and of all runs that show a weakness.
     runs: usize,
     failed: u64,
-    /// Whether it stopped while seeds were left.
-    was_cut: bool,
 }
 
 /// Those workers, with the display of their progress.
@@ -78,7 +76,6 @@ impl<'a> TableRuns<'a> {
             needs_plan: false,
             runs: 0,
             failed: 0,
-            was_cut: false,
         }
     }
 
@@ -150,17 +147,8 @@ impl<'a> TableRuns<'a> {
         self.arguments.time.is_some() && (!self.has_run_each_test() || is_stuck)
     }
 
-    /// Why some of the runs that were asked for were not made, if a limit is the reason.
-    pub(super) fn limit_reached(&self) -> Option<&'static str> {
-        if self.has_enough_failures() {
-            Some("stopped by --max-failures")
-        } else {
-            let lacks_time = self.was_cut && self.arguments.time.is_some() && self.arguments.has_end();
-            lacks_time.then_some("the time did not last for all seeds")
-        }
-    }
-
-    fn has_enough_failures(&self) -> bool {
+    /// Whether `--max-failures` is reached.
+    pub(super) fn has_enough_failures(&self) -> bool {
         self.arguments.max_failures.is_some_and(|most| self.failed >= most.get())
     }
 
@@ -231,9 +219,7 @@ impl Workers for Watched<'_, '_> {
             run
         };
 
-        let mut left = count;
         runs.runner.for_runs_like(&runs.testbed.plan).in_order(count, counted_run, |_, run| {
-            left -= 1;
             let failed = shows_weakness(&run.observation).then_some((run.observation.row, run.seed));
             runs.note(&run);
             table.add(run);
@@ -243,7 +229,6 @@ impl Workers for Watched<'_, '_> {
             progress.iter().for_each(|progress| progress.step());
             files::go_on_unless(runs.is_over() || runs.written.is_err())
         });
-        runs.was_cut |= left > 0;
         (!runs.is_over()).then_some(())
     }
 }

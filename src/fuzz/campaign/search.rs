@@ -136,7 +136,6 @@ impl Search {
 
     /// Removes the progress bar, stops the clock and concludes the campaign.
     pub(crate) fn end(mut self, profile: &Profile) -> Searched {
-        let is_late = self.is_late();
         drop(self.progress);
         let wall_ns = self.watch.nanos();
 
@@ -145,19 +144,9 @@ impl Search {
         if has_seeds_left && files::was_interrupted() {
             self.campaign.interrupted = Some(Interruption { runs, planned: self.limits.seeds });
         }
-
-        // `--for` alone says how much to test. Beside `--seeds` it only keeps the command from taking too
-        // long.
-        let is_unfinished = has_seeds_left && !self.is_enough;
-        let is_unfinished_shard = is_unfinished && self.results.is_some();
-        let lacks_time =
-            is_unfinished && !is_unfinished_shard && is_late && self.campaign.interrupted.is_none();
-        if let Some(seeds) = self.limits.seeds.filter(|_| lacks_time) {
-            let first = self.campaign.first;
-            self.campaign.missing.push(first + runs..first + seeds);
-        }
         self.campaign.conclude(profile);
 
+        let is_unfinished_shard = self.results.is_some() && has_seeds_left && !self.is_enough;
         let Self { campaign, plans, times, held, trouble, results, .. } = self;
         Searched {
             campaign,

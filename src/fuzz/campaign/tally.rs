@@ -264,7 +264,7 @@ impl Campaign {
     pub(super) fn is_drawn_like_today(&self) -> bool {
         matches!(
             self.made_by.as_deref(),
-            None | Some("0.1.6" | "0.1.8" | "0.1.11" | "0.1.12" | "0.1.13" | "0.1.14" | "0.1.17")
+            None | Some("0.1.6" | "0.1.8" | "0.1.11" | "0.1.12" | "0.1.13" | "0.1.14" | "0.1.17" | "0.1.21")
         )
     }
 

@@ -1,4 +1,5 @@
-//! The checksum at the end of a generated text. It marks the file as Squall's, and shows whether somebody edited it.
+//! The checksum at the end of a generated text. It marks the file as Squall's, and shows whether somebody
+//! edited it.
 //!
 //! Users add their own faults to a scenario, and their notes to a report. A command that is repeated must not
 //! replace that work.

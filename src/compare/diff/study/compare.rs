@@ -39,6 +39,9 @@ pub struct OfStudy {
     /// Cells in which the number of panics changed. That alone is no regression.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub panicked: Vec<Panicked>,
+    /// The cells that were safe, and now have trials that break a safety rule.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub newly_unsafe: Vec<Vec<String>>,
     /// Whether a cell of the old report is missing from the new one.
     #[serde(skip)]
     pub lacks: bool,
@@ -139,6 +142,7 @@ impl OfStudy {
             cells: common.len() as u64,
             seeds: seeds.end - seeds.start,
             panicked: panicked(old, new),
+            newly_unsafe: newly_unsafe(old, new),
             lacks: !gone.is_empty(),
             unpaired,
             quantities,
@@ -339,6 +343,14 @@ fn panicked(old: &Study, new: &Study) -> Vec<Panicked> {
         }
     }
     changed
+}
+
+fn newly_unsafe(old: &Study, new: &Study) -> Vec<Vec<String>> {
+    let before: BTreeMap<_, _> = old.cells.iter().map(|(place, _)| place).zip(&old.unsafe_trials).collect();
+    let now = new.cells.iter().map(|(place, _)| place).zip(&new.unsafe_trials);
+    now.filter(|(place, trials)| **trials > Some(0) && before.get(place) == Some(&&Some(0)))
+        .map(|(place, _)| place.clone())
+        .collect()
 }
 
 /// A cell's values on the axes, and its columns.

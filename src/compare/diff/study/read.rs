@@ -29,6 +29,8 @@ pub struct Study {
     pub cells: Vec<(Vec<String>, Columns)>,
     /// For each cell the number of trials with a panic, and of all trials.
     pub panicked: Vec<[u64; 2]>,
+    /// For each cell the number of trials that broke a safety rule; none if the study did not check that.
+    pub unsafe_trials: Vec<Option<u64>>,
 }
 
 /// A quantity that was measured.
@@ -67,6 +69,7 @@ struct OfCell {
     /// Older versions did not report panics.
     #[serde(default)]
     panicked: u64,
+    unsafe_trials: Option<u64>,
     figures: Vec<Measured>,
 }
 
@@ -115,12 +118,24 @@ impl Study {
 
         let cells = study.cells.iter().map(|cell| cell.values.clone()).zip(values).collect();
         let panicked = study.cells.iter().map(|cell| [cell.panicked, cell.trials]).collect();
+        let unsafe_trials = study.cells.iter().map(|cell| cell.unsafe_trials).collect();
         let OfStudy { name, axes, mut parameters, scenario, .. } = study;
 
         // Parameters that name no implementation are of Squall's own Raft.
         if !parameters.is_empty() {
             parameters.entry(IMPLEMENTATION.into()).or_insert_with(squall);
         }
-        Ok(Self { name, first_seed, seeds, axes, parameters, scenario, quantities, cells, panicked })
+        Ok(Self {
+            name,
+            first_seed,
+            seeds,
+            axes,
+            parameters,
+            scenario,
+            quantities,
+            cells,
+            panicked,
+            unsafe_trials,
+        })
     }
 }

@@ -138,7 +138,10 @@ impl OfStudy {
 
     /// Descriptions of the regressions.
     pub(in crate::compare::diff) fn regressions(&self) -> Vec<String> {
-        let mut regressions = Vec::new();
+        let is_unsafe = |place: &Vec<String>| {
+            format!("{}: trials now break a safety rule{}", self.study, self.with(place, ", "))
+        };
+        let mut regressions: Vec<String> = self.newly_unsafe.iter().map(is_unsafe).collect();
         for quantity in &self.quantities {
             for cell in quantity.cells.iter().filter(|cell| cell.values.regressed) {
                 let place = self.with(&cell.place, ", ");
