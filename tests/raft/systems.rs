@@ -192,13 +192,11 @@ fn every_system_is_safe_in_a_storm_and_recovers() {
 }
 
 #[test]
-fn a_library_runs_without_the_settings_of_its_system_that_it_lacks_but_refuses_written_ones() {
-    let text = r#"(format: 1, name: "test", duration: "60s", cluster: (like: Tikv, voters: 3, implementation: RaftRs))"#;
-    let written = text.replace("RaftRs", "RaftRs, raft: (max_learners: 2)");
-    let errors = squall::scenario::read(&written).expect_err("a setting would be lost").to_string();
-    assert!(errors.contains("can't express `max_learners`"), "{errors}");
-
-    let (plan, _) = squall::scenario::read(text).expect("a scenario");
+fn a_library_runs_without_the_settings_that_it_lacks() {
+    let text = r#"(format: 1, name: "test", duration: "60s", cluster: (like: Tikv, voters: 3, implementation: RaftRs, raft: (max_learners: 2)))"#;
+    let (plan, warnings) = squall::scenario::read(text).expect("a scenario");
+    let warnings: Vec<String> = warnings.iter().map(ToString::to_string).collect();
+    assert!(matches!(&warnings[..], [only] if only.contains("runs without `max_learners`")), "{warnings:?}");
     assert_eq!(squall::scenario::read(&write(&plan)), Ok((plan.clone(), Vec::new())));
     assert_eq!(report(&plan, 0).verdict, RunVerdict::Pass);
 }

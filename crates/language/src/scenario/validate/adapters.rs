@@ -5,16 +5,24 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLUSTER, FAULTS, STORM};
 use squall_core::plan::Plan;
 
-/// In a cluster that is like a real system, takes out the system's settings of Raft that the implementation
-/// can't express: it stands for that system's library, and follows its own rules. Settings that the scenario
-/// writes itself stay, so [`check`] refuses them.
-pub(super) fn leave_to_library(plan: &mut Plan, notes: &Notes<'_>) {
+/// In a cluster that is like a real system, takes out the settings of Raft that the implementation can't
+/// express: it stands for that system's library, and follows its own rules. Warns of those that the scenario
+/// gives itself.
+pub(super) fn leave_to_library(plan: &mut Plan, notes: &mut Notes<'_>) {
     if plan.extras.system.is_none() {
         return;
     }
     let raft = CLUSTER.field("raft");
-    let is_of_system = |place| matches!(place, Place::Raft(field) if !notes.is_written(&raft.field(field)));
-    adapters::restrict_at(plan, is_of_system);
+    for found in adapters::unexpressed(plan) {
+        if let Place::Raft(field) = found.place
+            && notes.is_written(&raft.field(field))
+        {
+            let name = plan.cluster.implementation.name();
+            let message = format!("`{name}` runs without `{}`: {}", found.switch, found.why);
+            notes.warn(&raft.field(field), message, "remove it, or run Squall's Raft to see its effect");
+        }
+    }
+    adapters::restrict_at(plan, |place| matches!(place, Place::Raft(_)));
 }
 
 /// Notes an implementation that this build has no adapter for, and whatever it can't express. What helps
