@@ -583,7 +583,12 @@ fn every_json_key_is_still_written_with_its_type() {
             let today = known.entry((command.to_owned(), release.data(command))).or_default();
             if today.is_empty() || !released.iter().all(|key| has_key(today, key)) {
                 today.clear();
-                keys(&release.document(command), "", today);
+
+                // This scenario loses writes, so it takes the upgrade step of the changelog.
+                let losing = "flips-to-clients.ron --seeds";
+                let upgraded =
+                    command.replace(losing, "flips-to-clients.ron --set allow_data_loss=true --seeds");
+                keys(&release.document(&upgraded), "", today);
             }
 
             let missing = released.iter().filter(|key| !has_key(today, key));
