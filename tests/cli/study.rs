@@ -86,7 +86,7 @@ fn an_unsafe_cell_is_not_best_and_fails_the_study_unless_its_settings_allow_that
         ("raft.read", "Log, Local", 0, "Only read=Log is safe. Safety rules broke with read=Local, as the"),
         ("bug", "TimeoutDrawnOnce, LocalRead", 1, "Only bug=TimeoutDrawnOnce is safe. Safety rules broke"),
     ] {
-        let (folder, file) = written(&study_of_a_cut(field, values));
+        let (folder, file) = written(study_of_a_cut(field, values));
         let out = folder.path().join("out");
 
         // The second call takes the stored cells.
@@ -103,7 +103,7 @@ fn an_unsafe_cell_is_not_best_and_fails_the_study_unless_its_settings_allow_that
 
 #[test]
 fn stored_trials_that_were_not_checked_for_safety_are_made_again() {
-    let (folder, file) = written(&study_of_a_cut("raft.read", "Log, Local"));
+    let (folder, file) = written(study_of_a_cut("raft.read", "Log, Local"));
     let out = folder.path().join("out");
     let first = study(&file, &out, &[]);
     for cell in cells(&out) {

@@ -119,7 +119,7 @@ fn probed(seed: u64, aim: &Aim) -> Plan {
     (extras.allows_data_loss, extras.strict) = (false, Default::default());
 
     // Few drawn faults do harm by themselves. So some runs believe every message, and some hit every node.
-    if seed % 3 > 0 {
+    if !seed.is_multiple_of(3) {
         drawn.cluster.integrity = Integrity::Unchecked;
     }
     if seed % 3 == 2 {

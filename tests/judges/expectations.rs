@@ -48,14 +48,8 @@ fn storm(seed: u64) -> Plan {
             _ => Action::Partition(Shape::Isolate(target)),
         };
         let (start, spread, end) = (Start::At(at), Duration::ZERO, End::Until(at + ms(100 + 100 * draw(10))));
-        plan.faults.push(Fault {
-            id: Some(format!("fault {place}")),
-            start,
-            spread,
-            end,
-            action,
-            refused: false,
-        });
+        let id = Some(format!("fault {place}"));
+        plan.faults.push(Fault { id, start, spread, end, action, refused: false });
     }
     let at_least = Rate::new(0.9).expect("a rate");
     let (bound, clients) = (ms(300), None);

@@ -72,7 +72,8 @@ pub struct Extras {
     /// Whether a run passes although faults that break Raft's assumptions lose acknowledged writes, or make
     /// replicas apply different commands. It does not affect a run.
     pub allows_data_loss: bool,
-    /// Whether it is a resolved run whose file states a verdict from before runs had to test something.
+    /// Whether its run may pass although it tests nothing: one of the random runs of a profile, or a resolved
+    /// run whose file has the verdict of a release that allowed this. No scenario can ask for it.
     pub passes_untested: bool,
 }
 

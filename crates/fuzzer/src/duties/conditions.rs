@@ -172,6 +172,7 @@ fn make_machines_quick(plan: &mut Plan, timeout: Duration) {
     plan.extras.storm_triggers = drawn.storm_triggers;
     plan.extras.skip_role_checks = drawn.skip_role_checks;
     plan.extras.strict = drawn.strict;
+    plan.extras.allows_data_loss = plan.can_lose_data();
     plan.extras.discover_members = plan.members_vary();
 }
 
