@@ -98,8 +98,16 @@ impl Outcomes {
         is_allowed
     }
 
-    /// Takes back a pass if all the `planned` runs left the same part untested, and returns why.
+    /// Takes back a pass if too many of the runs that tested the scenario missed expectations. Also does so
+    /// if all the `planned` runs left the same part untested, and then returns why.
     pub(crate) fn conclude(&mut self, planned: u64) -> Option<&str> {
+        if let Some(allowance) = &mut self.allowance {
+            allowance.allowed = Allowance::new(allowance.share, planned - self.untested_runs).allowed;
+            if allowance.is_exceeded() {
+                self.total.verdict = self.total.verdict.max(RunVerdict::Expectation);
+            }
+        }
+
         let untested =
             self.never_tested.first().filter(|_| self.total.passes() && self.total.runs == planned)?;
         self.total.verdict = RunVerdict::Vacuous;
@@ -352,6 +360,17 @@ mod tests {
             let mut all = outcomes(None, &runs);
             assert_eq!(all.conclude(10), why, "{runs:?}");
             assert_eq!(all.total.verdict, verdict, "{runs:?}");
+        }
+    }
+
+    #[test]
+    fn runs_that_left_a_part_untested_do_not_widen_the_allowance() {
+        let untested =
+            RunOutcome { untested: &[Untested { part: Part::Faults, why: String::new() }], ..run(Pass) };
+        for (missed, verdict) in [(3, Pass), (4, Expectation)] {
+            let mut all =
+                outcomes(Some(50.0), &[(6, untested), (missed, run(Expectation)), (6 - missed, run(Pass))]);
+            assert_eq!((all.conclude(12).is_some(), all.total.verdict), (false, verdict));
         }
     }
 

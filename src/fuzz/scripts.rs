@@ -44,6 +44,13 @@ pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
         env!("CARGO_PKG_VERSION"),
         report.digest
     );
+    if let Some(untested) = report.untested.first().filter(|_| verdict == RunVerdict::Pass) {
+        return Err(format!(
+            "the run has no verdict, but its script would pass: {}\nhelp: choose another seed",
+            untested.why
+        ));
+    }
+
     let left_out = plan.expectations.len() - script.expectations.len();
     if left_out > 0 {
         head += &format!("// Left out: {left_out} expectations that this script can't state.\n");
@@ -68,7 +75,8 @@ pub(crate) struct Failing<'a> {
 impl<'a> Failing<'a> {
     /// Runs a plan, and checks that its script fails in the same way.
     pub(crate) fn new(plan: &'a Plan, from: &'a str) -> Result<Self, NoScript> {
-        let Finding { report, failure, script } = runner::find(plan);
+        let Finding { mut report, failure, script } = runner::find(plan);
+        report.judge_alone();
         let failure = failure.ok_or(NoScript::Passes(report.verdict))?;
         let script = statable(script).map_err(NoScript::Unstatable)?;
 

@@ -102,6 +102,19 @@ fn an_unsafe_cell_is_not_best_and_fails_the_study_unless_its_settings_allow_that
 }
 
 #[test]
+fn a_cell_has_no_verdict_if_its_fault_begins_in_no_trial() {
+    // Of these seeds only some elect n1 first.
+    for (when, code) in [("Elected(9)", 4), ("On(event: LeaderElected, node: 1)", 0)] {
+        let (folder, file) = written(format!(
+            r#"(format: 1, name: "missed", seeds: (0, 10), measure: Availability, grid: [(field: "cluster.voters", values: [3])],
+                scenario: (format: 1, name: "x", duration: "1s", cluster: (voters: 3), clients: (count: 1),
+                    faults: [(when: {when}, for: "10ms", do: Pause(Node(2)))]))"#
+        ));
+        exits(&study(&file, &folder.path().join("out"), &[]), code);
+    }
+}
+
+#[test]
 fn stored_trials_that_were_not_checked_for_safety_are_made_again() {
     let (folder, file) = written(study_of_a_cut("raft.read", "Log, Local"));
     let out = folder.path().join("out");

@@ -183,7 +183,7 @@ fn a_lighter_load_is_worse_in_no_figure() {
 fn few_seeds_make_no_far_worse_value_an_equal() {
     let (_folder, file) = written("");
     let text = screen(&with(&file, "study lan-crash --seeds 0..10 -o FILE.out"));
-    assert!(text.contains("each timeouts=12-24 ms and timeouts=25-50 ms are best."), "{text}");
+    assert!(text.contains("each timeouts=12-24 ms and timeouts=25-50 ms are best as far"), "{text}");
     assert!(text.contains("With timeouts=150-150 ms, each run ends without a leader"), "{text}");
 }
 

@@ -34,6 +34,7 @@ fn a_loss_fails_the_run_until_the_line_that_the_failure_names_is_added() {
     let stale_reads = format!("{ALL_FORGET}, expect: [Violates(Linearizability)]");
     for (cluster, fields, harm) in [
         ("", ALL_FORGET, "acknowledged writes were lost"),
+        ("", r#"faults: [(at: "1s", do: LoseFlush(All)), (at: "3s", do: Crash(All))]"#, "writes were lost"),
         ("", r#"faults: [(at: "2s", for: "1s", do: Wipe(All))]"#, "acknowledged writes were lost"),
         (
             "",
@@ -56,7 +57,13 @@ fn a_loss_fails_the_run_until_the_line_that_the_failure_names_is_added() {
 fn a_waived_rule_passes_while_clients_keep_their_data() {
     let forgetful_follower = r#"faults: [(at: "2s", for: "500ms", do: Amnesia(Node(3)))]"#;
     let reads_only = format!("clients: (count: 2, mix: (put: 0, get: 1, cas: 0)), {ALL_FORGET}");
-    for report in [with_clients("", forgetful_follower), judged("raft: (read: Log)", &reads_only)] {
+    let one_honest_disk =
+        r#"faults: [(at: "1s", do: LoseFlush(Nodes([2, 3]))), (at: "3s", do: Crash(Nodes([2, 3])))]"#;
+    for report in [
+        with_clients("", forgetful_follower),
+        with_clients("", one_honest_disk),
+        judged("raft: (read: Log)", &reads_only),
+    ] {
         assert_eq!(report.verdict, RunVerdict::Pass, "{:?}", report.reason());
         assert!(!report.waivers.is_empty());
     }

@@ -7,6 +7,7 @@ use squall::report::{RunVerdict, WriteAudit};
 use squall::runner::{Options, extended_report, report, watch};
 use squall::time::{Duration, Time};
 use squall::trace::{Body, Outcome, Record};
+use squall_core::view::View;
 use std::collections::{BTreeMap, BTreeSet};
 
 const PLAIN: &str = "count: 2, arrival: OpenLoop(rate: 60), mix: (put: 0.4, get: 0.3, cas: 0.3)";
@@ -172,7 +173,12 @@ fn the_audit_finds_nothing_at_any_point_of_a_sound_random_run() {
         for _ in 0..3 {
             let mut audit = WriteAudit::new(&plan, report.counters.records);
             watch(&plan, plan.seed, &mut audit, &Options::default()).expect("no panic");
-            assert_eq!(audit.lost(), None, "seed {seed}, {} records", report.counters.records);
+            assert_eq!(
+                audit.lost(&View::new(&plan)),
+                None,
+                "seed {seed}, {} records",
+                report.counters.records
+            );
             report.counters.records = report.counters.records * 3 / 5;
         }
     }

@@ -28,7 +28,8 @@ pub struct Trial {
 /// What speaks against the safety of a trial.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flaw {
-    /// The verdict on its safety. It is a pass if the scenario waives or expects the broken rule.
+    /// The verdict on its safety. It is a pass if the scenario waives or expects the broken rule, and vacuous
+    /// if no fault began or an operation was refused.
     pub verdict: RunVerdict,
     /// The first rule that broke; none if a rule was only undecided.
     pub broken_rule: Option<String>,

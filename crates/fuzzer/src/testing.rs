@@ -22,7 +22,7 @@ use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
 use crate::run::hunter::{Hunt, Hunter, RandomRun};
 use crate::run::judged::Run;
-use crate::run::one::{Options, lost_writes};
+use crate::run::one::Options;
 use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_files};
 use crate::shrink::search::{Shrink, Shrunk};
 use crate::shrink::signature::{Failure, slug_of};
@@ -378,7 +378,7 @@ impl Storm {
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
         let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
-        let lost = lost_writes(plan, report, &self.options());
+        let lost = Run::new(plan).with_options(&self.options()).judge().extended_report().lost_writes;
         let lost = lost.map_or(String::new(), |lost| format!("\n{lost}."));
         format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(report))
     }

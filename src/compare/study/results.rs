@@ -218,7 +218,7 @@ impl CellResult {
             unfinished: unfinished.count() as u64,
             panicked: samples.panicked,
             unsafe_trials: samples.flaws.as_ref().map(|flaws| broken(flaws) as u64),
-            flaws: samples.flaws.clone().unwrap_or_default(),
+            flaws: flaws_of_cell(samples),
             checked,
             setup: Setup::of(&cell.plan),
             figures,
@@ -298,6 +298,17 @@ fn steps(known: &[u64], trials: usize) -> Vec<(u64, u64)> {
     ranks.sort_unstable();
     ranks.dedup();
     ranks.into_iter().map(|rank| (known[rank - 1], (trials - rank) as u64)).collect()
+}
+
+/// The flaws of a cell's trials. One that missed its faults by chance has none, as long as another met them.
+fn flaws_of_cell(samples: &Samples) -> BTreeMap<u64, Flaw> {
+    let mut flaws = samples.flaws.clone().unwrap_or_default();
+    let is_vacuous = |flaw: &Flaw| flaw.verdict == RunVerdict::Vacuous;
+    if (flaws.values().filter(|flaw| is_vacuous(flaw)).count() as u64) < samples.trials {
+        flaws.values_mut().filter(|flaw| is_vacuous(flaw)).for_each(|flaw| flaw.verdict = RunVerdict::Pass);
+        flaws.retain(|_, flaw| flaw.verdict != RunVerdict::Pass || flaw.broken_rule.is_some());
+    }
+    flaws
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
 use crate::render::text::Form;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
 use squall_fuzzer::study::Flaw;
+use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::with_other;
 use std::cmp::Reverse;
@@ -104,6 +105,9 @@ fn flawed_cells(results: &Results) -> Vec<String> {
                     "{} of {all}{with} broke a safety rule, such as {rule} with seed {seed}.",
                     count(broken)
                 )
+            }
+            _ if flaw.verdict == RunVerdict::Vacuous => {
+                format!("No verdict{with}: in each trial no fault began, or an operation was refused.")
             }
             _ => format!("The trial of seed {seed}{with} has the verdict \"{}\".", flaw.verdict),
         })

@@ -75,7 +75,7 @@ fn a_violation_is_shown_with_its_evidence_and_how_to_replay_it() {
 
 /// The run of `leader_lost`, of which more is expected than it shows; n1 leads once more, against the rules.
 fn much_expected() -> Report {
-    let bound = ms(500);
+    let bound = ms(250);
     let fault = Fault {
         id: Some("isolation".into()),
         start: Start::At(at(500)),

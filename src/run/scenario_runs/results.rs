@@ -14,9 +14,7 @@ use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
-use squall_judges::report::{
-    Effect, ExtendedReport, Interruption, RunVerdict, Timeline, arguments_for, with_other,
-};
+use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, arguments_for, with_other};
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -215,17 +213,20 @@ impl<'a> Results<'a> {
     /// Ends the batch under way, if there is one, and writes its summary.
     pub(crate) fn end_batch(&mut self) -> Option<Batch> {
         let (scenario, mut batch) = self.batch.take()?;
-        if let Some(words) = batch.outcomes.allowance.and_then(Allowance::words) {
-            self.cases.apply_allowance(batch.total().passes(), &words);
-        }
         if self.interruption().is_some() {
             batch.interrupt();
         }
-        if let Some(why) = batch.outcomes.conclude(self.work.seeds()) {
-            self.total.verdict = self.total.verdict.max(RunVerdict::Vacuous);
-            self.cases.fail_as_untested(why);
-            self.untested.push((scenario, why.to_owned()));
+
+        let lacking = batch.outcomes.conclude(self.work.seeds()).map(str::to_owned);
+        self.total.verdict = self.total.verdict.max(batch.total().verdict);
+        if let Some(words) = batch.outcomes.allowance.and_then(Allowance::words) {
+            self.cases.apply_allowance(batch.total().passes(), &words);
         }
+        if let Some(why) = lacking {
+            self.cases.fail_as_untested(&why);
+            self.untested.push((scenario, why));
+        }
+
         if let [first, _, ..] = &self.work.scenarios[..] {
             self.side_by_side.complete(&batch, &scenario.plan, &first.plan);
         }

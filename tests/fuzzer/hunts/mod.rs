@@ -25,14 +25,17 @@ use std::ops::{ControlFlow, Range};
 /// All that come with Squall.
 const SHIPPED: [&str; 5] = ["quick", "default", "cruel", "leases", "canary"];
 
+/// A plan with the marks that its text has for operations that are certain to be refused.
+fn marked_like(read: &Plan, plan: &Plan) -> Plan {
+    let mut plan = plan.clone();
+    plan.faults.iter_mut().zip(&read.faults).for_each(|(own, read)| own.refused |= read.refused);
+    plan
+}
+
 fn reads_back(plan: &Plan) {
     let text = write(plan);
     match read(&text) {
-        Ok((mut again, _)) => {
-            // The text also marks the operations that are certain to be refused.
-            again.faults.iter_mut().zip(&plan.faults).for_each(|(read, drawn)| read.refused &= drawn.refused);
-            assert_eq!(&again, plan, "{text}");
-        }
+        Ok((again, _)) => assert_eq!(again, marked_like(&again, plan), "{text}"),
         Err(errors) => panic!("{}", errors.render("drawn", &text, false)),
     }
 }

@@ -1,5 +1,6 @@
 //! Whatever a profile draws can be written down as a script: the same run to the last record.
 
+use super::marked_like;
 use crate::common::run;
 use crate::hunt::shipped;
 use squall::fuzz::{Drawn, Resolver, draw};
@@ -16,7 +17,7 @@ fn scripted(profile: &squall::plan::Profile, seed: u64) -> Result<Vec<Drawn>, St
     let script = resolver.script(&plan, seed);
     let written = write(&script);
     match read(&written) {
-        Ok((again, _)) if again == script => {}
+        Ok((again, _)) if again == marked_like(&again, &script) => {}
         Ok(_) => return Err(format!("seed {seed} reads back otherwise:\n{written}")),
         Err(errors) => return Err(errors.render(&format!("seed {seed}"), &written, false)),
     }

@@ -385,7 +385,7 @@ fn storms_break_no_rule_that_is_owed() {
         let storms: String = honest.iter().chain(forgetful.iter().filter(|_| forgets)).map(storm).collect();
         let way = if single { "Single" } else { "Joint" };
         let plan = read_back(&format!(
-            r#"(format: 1, name: "test", duration: "10s", storm: [{storms}],
+            r#"(format: 1, name: "test", duration: "10s", storm: [{storms}], allow_data_loss: {forgets},
                 faults: [(at: "1s", ends_when: On(event: LeaderElected, while: Campaigning, nth: 2), do: Deaf(Node(1)))],
                 cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true,
                     send_queue: 8, refuse_when_down: {waits}, reconnect_backoff: ("10ms", "200ms")),

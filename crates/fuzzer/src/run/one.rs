@@ -195,23 +195,23 @@ pub(crate) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Optio
 /// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these
 /// options.
 pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
-    let lost = match judges.audit() {
-        Some(audit) => audit.lost(),
-        None => lost_writes(plan, &report, options),
-    };
+    let lost = lost_writes(plan, &report, judges, options);
     ExtendedReport::new(report, plan, judges, lost)
 }
 
-/// The acknowledged writes that a run with these options lost. If there may be any, the run is made once
-/// more.
-pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Option<LostWrites> {
+/// The acknowledged writes that a run with these options lost. If there may be any and its judges have not
+/// counted them, the run is made once more.
+fn lost_writes(plan: &Plan, report: &Report, judges: &Judges, options: &Options) -> Option<LostWrites> {
+    if let Some(audit) = judges.audit() {
+        return audit.lost(judges.view());
+    }
     if report.nondeterminism.is_some() || !report.may_have_lost_writes() {
         return None;
     }
     let mut audit = WriteAudit::new(plan, report.counters.records);
     // If the world panics, the records up to the panic still count.
     let _ = watch(plan, plan.seed, &mut audit, &options.again());
-    audit.lost()
+    audit.lost(judges.view())
 }
 
 /// The last records before the first violation that these judges saw in a run with these options; none if

@@ -9,7 +9,7 @@ use squall_core::plan::{Cell, Measure, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
 use squall_core::world::End;
-use squall_judges::report::{Judges, RunVerdict};
+use squall_judges::report::{Judges, Part, RunVerdict};
 
 /// Runs one trial of a cell, and checks nothing.
 ///
@@ -70,7 +70,7 @@ pub fn judged_trial(
     Ok((trial, flaw(&plan(), judges, end, &Options { until, ..options })))
 }
 
-/// What the report of a run says against its safety.
+/// What the report of a run says against its safety, or that it missed its faults.
 fn flaw(plan: &Plan, judges: Judges, end: End, options: &Options) -> Option<Flaw> {
     let report = JudgedRun::new(plan, judges, Ok(end), options).bare_report();
 
@@ -80,6 +80,9 @@ fn flaw(plan: &Plan, judges: Judges, end: End, options: &Options) -> Option<Flaw
     let verdict = match report.verdict {
         verdict if verdict >= RunVerdict::Panicked => verdict,
         _ if report.checks.iter().any(is_undecided) => RunVerdict::Undecided,
+        _ if !report.cut && report.untested.iter().any(|untested| untested.part != Part::Expectations) => {
+            RunVerdict::Vacuous
+        }
         _ => RunVerdict::Pass,
     };
 

@@ -96,7 +96,7 @@ impl Tested<'_> {
             return None;
         }
         Some(match self.skipped.first() {
-            Some((name, why)) => format!("no fault began ({name}: {why})"),
+            Some((name, why)) => format!("no scripted fault began ({name}: {why})"),
             None => "no fault began".into(),
         })
     }

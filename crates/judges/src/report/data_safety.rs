@@ -7,6 +7,7 @@
 use super::lost_writes::WriteAudit;
 use squall_core::check::{Check, Property, Verdict, Violation};
 use squall_core::plan::{Expectation, Plan};
+use squall_core::view::View;
 
 /// The name of the rule. A report lists it only if it is broken.
 pub const DATA_SAFETY: &str = "data safety";
@@ -30,8 +31,8 @@ pub(super) fn needs_audit(plan: &Plan) -> bool {
 }
 
 /// The broken rule, if the audit has found a loss.
-pub(super) fn broken_by(audit: &WriteAudit) -> Option<Check> {
-    let (lost, divergence) = (audit.lost(), audit.divergence());
+pub(super) fn broken_by(audit: &WriteAudit, view: &View) -> Option<Check> {
+    let (lost, divergence) = (audit.lost(view), audit.divergence());
     let harm = match (lost, divergence) {
         (Some(lost), _) => lost.headline(),
         (None, Some(divergence)) => divergence.to_string(),

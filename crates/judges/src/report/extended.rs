@@ -7,7 +7,7 @@ use super::run_report::Report;
 use crate::blame::outage::Outage;
 use crate::blame::slow_period::SlowPeriod;
 use crate::blame::{Blame, Blamed};
-use crate::expect::expectations::{Expected, Measured, Shortfall};
+use crate::expect::expectations::{Expected, Judgement, Measured, Shortfall};
 use crate::measure::catch_ups::CatchUp;
 use crate::measure::election_record::ElectionRecord;
 use crate::measure::lags::Lag;
@@ -197,7 +197,8 @@ impl ExtendedReport {
     #[doc(hidden)]
     pub fn met_in_part(&self) -> impl Iterator<Item = &Expected> {
         let all = self.expectations.iter().zip(&self.measured);
-        all.filter(|(_, measured)| measured.hides_wait).map(|(expected, _)| expected)
+        all.filter(|(expected, measured)| expected.verdict == Judgement::Held && measured.hides_wait)
+            .map(|(expected, _)| expected)
     }
 
     /// Each lag beside its blame, in the order of the report.

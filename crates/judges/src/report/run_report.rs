@@ -154,7 +154,7 @@ impl Report {
 
         // A run that fails by one of Raft's own rules needs no further reason.
         if failures(&checks, &expectations, &waivers).next().is_none() {
-            checks.extend(judges.audit().and_then(data_safety::broken_by));
+            checks.extend(judges.audit().and_then(|audit| data_safety::broken_by(audit, judges.view())));
         }
 
         let (skipped, orders) =

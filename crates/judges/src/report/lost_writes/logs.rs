@@ -76,10 +76,6 @@ impl Logs {
         Replica { ends: self.hashed.ends(node), dropped: self.dropped[node.slot()].clone() }
     }
 
-    pub(super) fn replicas(&self) -> impl Iterator<Item = Replica> {
-        (1..=self.dropped.len() as u32).map(|node| self.replica(NodeId(node)))
-    }
-
     /// The entries of a replica: those of its snapshot, then the rest of its log.
     pub(super) fn history<'a>(&'a self, replica: &'a Replica) -> History<'a> {
         let Ends { log, snapshot, .. } = replica.ends;

@@ -6,7 +6,7 @@
 //! It is **lost** if the last leader lacks it at the end of the run: in its log and snapshot, or because its
 //! state machine dropped it. The last leader is the one that a quorum follows at the end, or else the last
 //! one that committed. In that second case a write is also lost if no node has it. A node that is down counts
-//! with the log that it had, unless its disk was emptied.
+//! with the log that it had, unless its disk was emptied, or had lied about flushes before it lost power.
 //!
 //! It is also lost if no state machine stored it as its client asked, or if a write that nobody asked for
 //! replaced it. Corrupted and forged messages do that.
@@ -23,12 +23,13 @@ use crate::words::format::{count, counted, moment};
 use answers::{Answers, Write};
 use logs::{Logs, Replica};
 use serde::Serialize;
-use squall_core::ids::{Address, NodeId, OperationId, RecordId, Term};
+use squall_core::ids::{Address, Index, NodeId, NodeSet, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Hidden, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Observer, Record, Stimulus};
+use squall_core::view::View;
 use std::fmt;
 use stores::{Divergence, Stores};
 
@@ -93,10 +94,12 @@ pub struct WriteAudit {
     seen: u64,
     /// The last of them, and its time.
     latest: Option<(RecordId, Time)>,
-    /// The last one in which a node lost its disk or believed a false message.
+    /// The last one in which a node lost power or its disk, or believed a false message.
     damage: Option<(RecordId, Time)>,
     hidden: Hidden,
     stores: Stores,
+    /// The nodes that have lost power, and not started since.
+    crashed: NodeSet,
     places: Places,
     logs: Logs,
     answers: Answers,
@@ -125,6 +128,7 @@ impl WriteAudit {
             damage: None,
             hidden: Hidden::default(),
             stores: Stores::default(),
+            crashed: NodeSet::EMPTY,
             places: Places::new(plan),
             logs: Logs::new(nodes),
             answers: Answers::default(),
@@ -133,8 +137,8 @@ impl WriteAudit {
         }
     }
 
-    /// The writes that are lost after the last record; none if all are there.
-    pub fn lost(&self) -> Option<LostWrites> {
+    /// The writes that are lost after the last record; none if all are there. `view` has the disks by then.
+    pub fn lost(&self, view: &View) -> Option<LostWrites> {
         let serving = self.places.serving_leader();
         let last_leader = match (serving, &self.committer) {
             (Some(leader), _) => Some((leader, self.logs.replica(leader))),
@@ -142,10 +146,15 @@ impl WriteAudit {
         };
 
         let writes = &self.answers.writes;
-        let by_leader = last_leader.as_ref().map(|(_, replica)| self.held_by(replica));
+        let by_leader = last_leader.as_ref().map(|(_, replica)| self.held_by(replica, None));
         let mut by_any = vec![serving.is_some(); writes.len()];
-        for replica in self.logs.replicas().filter(|_| serving.is_none()) {
-            by_any.iter_mut().zip(self.held_by(&replica)).for_each(|(any, holds)| *any |= holds);
+        for node in view.nodes.iter().filter(|_| serving.is_none()) {
+            // Records show what a lying disk has lost only once its node starts again.
+            let [claimed, durable] =
+                [&node.disk.stored, node.disk.durable()].map(|on| on.log.last().max(on.snapshot));
+            let last_kept = (self.crashed.contains(node.id) && durable < claimed).then_some(durable);
+            let held = self.held_by(&self.logs.replica(node.id), last_kept);
+            by_any.iter_mut().zip(held).for_each(|(any, holds)| *any |= holds);
         }
 
         let is_kept = |at: usize| by_any[at] && by_leader.as_ref().is_none_or(|held| held[at]);
@@ -161,14 +170,15 @@ impl WriteAudit {
         })
     }
 
-    /// For each acknowledged write, whether this replica has it.
-    fn held_by(&self, replica: &Replica) -> Vec<bool> {
+    /// For each acknowledged write, whether this replica has it, in an entry up to the `last_kept`.
+    fn held_by(&self, replica: &Replica, last_kept: Option<Index>) -> Vec<bool> {
         let history = (!self.hidden.hides(Property::AcknowledgedWrites)).then(|| self.logs.history(replica));
         let holds = |write: &Write| {
             // Without logs, or without an entry to look for, only the state machines can tell.
             let mut entries = self.answers.entries(write).peekable();
             let history = history.as_ref().filter(|_| entries.peek().is_some());
-            let is_logged = history.is_none_or(|history| entries.any(|entry| history.has(write, entry)));
+            let mut kept = entries.filter(|entry| last_kept.is_none_or(|last| entry.index <= last));
+            let is_logged = history.is_none_or(|history| kept.any(|entry| history.has(write, entry)));
             is_logged && !self.stores.lack(write.request)
         };
         self.answers.writes.iter().map(holds).collect()
@@ -223,7 +233,10 @@ impl Observer for WriteAudit {
         }
         self.seen += 1;
         self.latest = Some((record.id, record.time));
-        if matches!(record.body, Body::Wiped | Body::DiskReplaced { .. } | Body::Believed { .. }) {
+        if matches!(
+            record.body,
+            Body::Crashed | Body::Wiped | Body::DiskReplaced { .. } | Body::Believed { .. }
+        ) {
             self.damage = self.latest;
         }
 
@@ -236,7 +249,11 @@ impl Observer for WriteAudit {
             (_, Some(Change::Elected(_, term))) => {
                 self.led[node.slot()] = Some(Reign { term, elected: self.seen })
             }
-            (Body::Booted { .. }, _) => self.led[node.slot()] = None,
+            (Body::Crashed, _) => self.crashed.insert(node),
+            (Body::Booted { .. }, _) => {
+                self.led[node.slot()] = None;
+                self.crashed.remove(node);
+            }
             (Body::Committed { term, .. } | Body::Applied { term, .. }, _) => self.committed(node, term),
             _ => {}
         }

@@ -87,7 +87,8 @@ impl Stores {
     ) {
         // Entries that write nothing may differ: no client can tell them apart.
         let command = write.map(|_| content(data));
-        match self.applied.get(&index).copied() {
+        let earlier = self.applied.get(&index).copied();
+        match earlier {
             None => _ = self.applied.insert(index, (node, command)),
             Some((_, known)) if known == command => return,
             Some((first, _)) => {
@@ -99,7 +100,10 @@ impl Stores {
         if self.asked.contains(&write) {
             self.stored.insert(write);
             self.latest.insert(key, write);
-        } else if let Some(replaced) = self.latest.remove(&key) {
+        } else if earlier.is_none()
+            && let Some(replaced) = self.latest.remove(&key)
+        {
+            // A replica that has diverged may be the only one to lose it, so only the first counts.
             self.stored.remove(&replaced);
         }
     }
