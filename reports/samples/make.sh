@@ -27,10 +27,11 @@ for form in txt csv json md html svg; do
     sed 's/](results.svg)/](study-lan-crash.svg)/' "$work/study/results.$form" > "$reports/study-lan-crash.$form"
 done
 
-# Which timers suit a scenario. How long that took is no matter of the sample.
+# Which timers suit a scenario. How long that took is no matter of the sample, and the checksum depends on it.
 "$squall" advise scenarios/cold-start.ron --quiet --out "$work/advice" > /dev/null
 for form in txt md html json; do
-    sed 's/"wall_ns": [0-9]*/"wall_ns": 0/' "$work/advice/advice.$form" > "$reports/advise-cold-start.$form"
+    sed -e 's/"wall_ns": [0-9]*/"wall_ns": 0/' -e 's/"squall-checksum-.*"/"squall-checksum-00000000"/' \
+        "$work/advice/advice.$form" > "$reports/advise-cold-start.$form"
 done
 
 # What changes where timeouts are drawn from a wider range.

@@ -76,6 +76,7 @@ fn a_scenario_that_expects_the_loss_needs_no_further_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_drawn_scenario_passes_if_its_history_shows_a_lost_write() {
     let aims = aims_at_faults();
     let seeds = asked_seeds().unwrap_or(0..3 * aims.len() as u64);

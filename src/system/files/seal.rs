@@ -129,6 +129,10 @@ pub(super) fn is_edited_document(text: &str) -> bool {
 
 /// The eight digits that belong between these parts of a document, whatever its line endings are.
 fn checksum_between(before: &str, after: &str) -> String {
-    let text = [before, after.trim_end()].concat().replace('\r', "");
+    // A page has megabytes, and seldom a carriage return.
+    let mut text = [before, after.trim_end()].concat();
+    if text.as_bytes().contains(&b'\r') {
+        text = text.replace('\r', "");
+    }
     format!("{:08x}", xxh3_64(text.as_bytes()) as u32)
 }

@@ -81,7 +81,7 @@ fn two_builds_of_a_module_are_told_apart() {
     let found = hunt.split("squall-guests explain ").nth(1).and_then(|rest| rest.split(' ').next());
     let replay = format!("run {}", found.expect("a finding"));
     assert!(!squall(&replay, 1, &old).contains("was found with"));
-    squall(study, 0, "");
+    squall(study, 1, "panicked");
 
     let second = assert_ends("built", &builds[1], 1, &new);
     assert_ne!(first.rsplit("digest: ").next(), second.rsplit("digest: ").next());

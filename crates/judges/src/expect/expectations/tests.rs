@@ -123,7 +123,7 @@ fn no_leader_in_time_fails_and_one_that_is_lost_at_the_moment_is_none() {
     is(&s, within(5000, Moment::Settle), Failed, "nobody led from 5s to the end of the run at 10s");
     // The other way round: lost and won again at one instant.
     let mut s = two_reigns();
-    s.ms(5000).wakes(2).follows(2, 3, None).wakes(3).campaigns(3, 3).leads(3, 3);
+    s.ms(4999).wakes(3).campaigns(3, 3).ms(5000).wakes(2).follows(2, 3, None).wakes(3).leads(3, 3);
     is(&s, within(0, Moment::Settle), Held, "n3 led term 3 at 5s, since 5s");
     // A leader that is elected and crashes at one instant does not count.
     let mut s = Script::of(3);
