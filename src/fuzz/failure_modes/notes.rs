@@ -126,7 +126,7 @@ impl TableReport<'_> {
         let cost =
             self.testbed.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
         Some(format!(
-            "* This failure mode assumes that a node handles {} messages a second, so it fails only if the cluster is unsafe or never recovers. Set `cluster.host.cost_per_frame` to apply your goal.",
+            "* This failure mode assumes that a node handles {} messages a second, so it fails only if the cluster is unsafe. Set `cluster.host.cost_per_frame` to apply your goal.",
             count(1_000_000_000 / cost.nanos())
         ))
     }

@@ -191,7 +191,7 @@ impl SavedTable {
             Demand::Goal(text) | Demand::ColdStart(text) => self.goal.contains(text),
             Demand::Unnamed | Demand::UnnamedColdStart => self.has_goal_of(other),
             Demand::Written(text) => self.written.contains(text),
-            Demand::Quorum | Demand::Recovery | Demand::CatchUp | Demand::LateRecovery => true,
+            Demand::Quorum | Demand::Recovery | Demand::CatchUp => true,
         }
     }
 

@@ -52,9 +52,9 @@ fn what_is_not_tested_shows_in_quiet_output_and_junit() {
 
 #[test]
 #[ignore = "slow"]
-fn an_overload_that_never_ends_fails_with_a_stated_or_an_assumed_capacity() {
+fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
     // The stated capacity is the one that is assumed for this load.
-    for host in ["", r#"host: (cost_per_frame: "1ms")"#] {
+    for (host, code) in [("", 0), (r#"host: (cost_per_frame: "1ms")"#, 3)] {
         let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), "").edited("voters: 5", "voters: 3");
 
         // Clients that keep repeating their requests sustain the overload.
@@ -62,8 +62,8 @@ fn an_overload_that_never_ends_fails_with_a_stated_or_an_assumed_capacity() {
             backoff: (base: "1ms", cap: "1ms")"#;
         fs::write(&cluster.file, fs::read_to_string(&cluster.file).unwrap().replace("rate: 10)", retries))
             .unwrap();
-        let table = cluster.table(&["--seeds=0..2", "--only=leader-flood,follower-crash"], 3);
-        assert_eq!(named(&table["failure_modes"], "leader-flood")["standing"], "fails");
+        let table = cluster.table(&["--seeds=0..2", "--only=leader-flood,follower-crash"], code);
+        assert_ne!(named(&table["failure_modes"], "leader-flood")["failed"], 0);
     }
 }
 

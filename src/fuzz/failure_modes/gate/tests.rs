@@ -12,7 +12,6 @@ use crate::fuzz::failure_modes::version::Version;
 use serde_json::json;
 use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss};
 use squall_judges::report::RunVerdict;
-use std::slice::from_ref;
 
 const MS: u64 = 1_000_000;
 const PERCENT: u64 = 10_000_000;
@@ -57,17 +56,6 @@ fn a_file_that_newly_fails_with_its_own_seed_regresses_unless_it_failed_often_be
     {
         assert_eq!(compare(&[old], &[file(1, true)]).regressed, is_worse);
     }
-}
-
-#[test]
-fn a_flood_with_an_assumed_capacity_counts_only_if_the_cluster_never_recovers() {
-    let late = row("leader-flood").with("assumed", true).missing(&Demand::Recovery, 40);
-    let never = late.clone().missing(&Demand::LateRecovery, 40);
-    let outcome = |old: &ExampleRow, new: &ExampleRow| compare(from_ref(old), from_ref(new)).outcome();
-
-    assert_eq!(outcome(&row("leader-flood").with("assumed", true), &late), Outcome::NoRegression);
-    assert_eq!(outcome(&late, &never), Outcome::Regression);
-    assert_eq!(outcome(&never, &late), Outcome::NoRegression);
 }
 
 #[test]

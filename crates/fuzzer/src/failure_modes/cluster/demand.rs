@@ -18,9 +18,6 @@ pub enum Demand {
     Recovery,
     /// Each member catches up after the faults, or is on its way.
     CatchUp,
-    /// The cluster recovers at all, if only with more time. Only runs with an assumed capacity check this,
-    /// since they may recover late.
-    LateRecovery,
     /// Files of version 0.1.12 tell only these two apart.
     Unnamed,
     UnnamedColdStart,
@@ -33,7 +30,7 @@ impl Demand {
 
     /// Whether a cluster may miss it only because its nodes are slower than they really are.
     pub(crate) fn depends_on_capacity(&self) -> bool {
-        *self != Self::LateRecovery && !self.is_goal_of("Linearizable") && !self.is_goal_of("ExactlyOnce")
+        !self.is_goal_of("Linearizable") && !self.is_goal_of("ExactlyOnce")
     }
 
     pub const fn is_of_cold_start(&self) -> bool {
@@ -52,7 +49,7 @@ impl Demand {
                 text.starts_with("Availability") || text.starts_with("Latency")
             }
             Self::Unnamed | Self::UnnamedColdStart => true,
-            Self::Written(_) | Self::Quorum | Self::Recovery | Self::CatchUp | Self::LateRecovery => false,
+            Self::Written(_) | Self::Quorum | Self::Recovery | Self::CatchUp => false,
         }
     }
 
@@ -73,7 +70,6 @@ impl Demand {
             Self::Quorum => "loses its quorum".into(),
             Self::Recovery => "does not recover in time".into(),
             Self::CatchUp => "leaves a member behind".into(),
-            Self::LateRecovery => "never recovers".into(),
             Self::Unnamed | Self::UnnamedColdStart => "misses its goal".into(),
         }
     }

@@ -3,7 +3,6 @@
 use super::all_clients::RunFigures;
 
 use super::impact::Finished;
-use super::late_recovery::recovers_late;
 use super::observation::{Observation, RunResult};
 use super::stale_reads::StaleReads;
 use crate::failure_modes::cluster::demand::Demand;
@@ -48,16 +47,6 @@ impl SeedRun {
             let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + report.simulated);
             let (rerun, _) = calm.run_until_decided(earliest);
             observation.rerun = Some(RunResult::new(&calm, &rerun));
-        }
-
-        // An assumed capacity may explain a slow recovery, but not a cluster that its fault leaves down.
-        let has_not_recovered = |result: &RunResult| result.missed.iter().any(Demand::is_of_recovery);
-        if drawn.is_assumed
-            && has_not_recovered(&observation.result)
-            && !observation.rerun.as_ref().is_some_and(has_not_recovered)
-            && !recovers_late(testbed, seed)
-        {
-            observation.result.missed.push(Demand::LateRecovery);
         }
 
         let is_first_stage = (seed / testbed.seeds_per_round()).is_multiple_of(STAGES.len() as u64);

@@ -298,7 +298,7 @@ mod tests {
             failures.missed.extend(missing(&[Demand::Recovery], 0).missed);
             assert_eq!(fails(&failures), !(accepted || assumed), "{bits:b}");
 
-            for demand in [Demand::LateRecovery, Demand::Goal("Linearizable".into())] {
+            for demand in ["ExactlyOnce", "Linearizable"].map(|text| Demand::Goal(text.into())) {
                 let mut graver = failures.clone();
                 graver.missed.extend(missing(&[demand], 0).missed);
                 assert_eq!((fails(&graver), graver.only_inform()), (!accepted, false), "{bits:b}");
