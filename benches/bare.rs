@@ -9,8 +9,8 @@
 mod load;
 
 use load::{Load, drive};
-use squall::plan::Implementation;
-use squall::trace::{Body, Observer, Record};
+use squall_core::plan::Implementation;
+use squall_core::trace::{Body, Observer, Record};
 
 /// Counts messages, and judges nothing.
 #[derive(Default)]

@@ -14,13 +14,13 @@
 mod load;
 
 use load::{CLIENTS, Load, clock, drive, plan};
-use squall::plan::Implementation;
-use squall::raft::RaftSoftware;
-use squall::replica::Role;
-use squall::report::Judges;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Observer, Record};
-use squall::world::World;
+use squall_core::plan::Implementation;
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::Role;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Record};
+use squall_core::world::World;
+use squall_judges::report::Judges;
 
 /// The measurements of a case.
 struct Measured {

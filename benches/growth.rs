@@ -5,7 +5,6 @@
 //! receives; for the queue, per pop and push of an event. Checkers, metrics and the digest are on.
 //!
 //! A logarithmic cost grows by the same amount with each tenfold increase.
-#![expect(deprecated, reason = "it measures the queue, which is an internal")]
 
 mod growth {
     pub(super) mod plot;
@@ -14,13 +13,13 @@ mod load;
 
 use growth::plot::plot;
 use load::{clock, command, plan, warm_up};
-use squall::plan::Plan;
-use squall::queue::Queue;
-use squall::raft::RaftSoftware;
-use squall::report::Judges;
-use squall::rng::Stream;
-use squall::time::{Duration, Time};
-use squall::world::World;
+use squall_core::plan::Plan;
+use squall_core::queue::Queue;
+use squall_core::raft::RaftSoftware;
+use squall_core::rng::Stream;
+use squall_core::time::{Duration, Time};
+use squall_core::world::World;
+use squall_judges::report::Judges;
 
 /// A quantity to vary, and how to measure its cost.
 struct Quantity {
@@ -116,7 +115,7 @@ fn of_queue(waiting: u32) -> f64 {
     const TURNS: u32 = 300_000;
     let mut stream = Stream::new(1, "growth", 0, 0);
     let mut later = |from: Time| {
-        from + Duration::from_nanos(squall::rng::below(
+        from + Duration::from_nanos(squall_core::rng::below(
             stream.word(),
             2 * 1_000 * u64::from(waiting).max(500),
         ))

@@ -3,8 +3,8 @@
 //!
 //! `cargo bench --bench history`
 
-use squall::history::search::search;
-use squall::history::{Answer, BUDGET, Judgement, Operation, Outcome, Request, State, witness};
+use squall_core::history::search::search;
+use squall_core::history::{Answer, BUDGET, Judgement, Operation, Outcome, Request, State, witness};
 use std::time::Instant;
 
 /// Number of concurrent operations.

@@ -4,9 +4,9 @@
 mod hunt;
 
 use hunt::{found, planted};
-use squall::fuzz::{Shrink, draw};
-use squall::replica::Bug;
-use squall::runner::{Options, attempts_like, fails, find};
+use squall_core::replica::Bug;
+use squall_fuzzer::fuzz::{Shrink, draw};
+use squall_fuzzer::runner::{Options, attempts_like, fails, find};
 use std::time::Instant;
 
 /// Number of hunts for each bug, from seeds that lie far apart.

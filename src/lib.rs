@@ -133,126 +133,53 @@ mod run;
 mod system;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
-/// Internals that keep working for programs that use them.
-#[doc(hidden)]
-#[expect(deprecated, reason = "programs that use them get the warning")]
-pub use squall_core::{client, cpu, disk, host, net, queue};
 pub use squall_fuzzer::runner::{JudgedRun, Run};
 pub use squall_fuzzer::testing;
 pub use squall_fuzzer::{FailureMode, FuzzReport, Fuzzer};
 pub use squall_language::{adapters, scenario};
 
-// The following modules keep the released paths of names from several crates and folders. Code of Squall
-// imports the names from their homes.
+pub use squall_core::{history, trace};
+pub use squall_fuzzer::runner;
+pub use squall_judges::report;
 
-/// Internals of `squall advise`, which keep working for programs that use them.
+/// Parts of the program that its own tests and benchmarks need.
 #[cfg(feature = "program")]
 #[doc(hidden)]
-#[allow(deprecated, reason = "programs that use them get the warning")]
-pub mod advise {
-    pub use crate::explain::advise::{
-        Advice, AsItStands, Change, FIRST, Means, Measure, OfSetting, Recommendation, Rehearsal, RuledOut,
-        Runs, SEARCH_SEEDS, Setting, Tried, Versus, better, crash, grid, horizon, measures, one_way,
-        other_options, other_timers, promising, quiet, thesis_rule,
-    };
-}
-
-/// Internals of `squall diff`, which keep working for programs that use them.
-#[cfg(feature = "program")]
-#[doc(hidden)]
-#[allow(deprecated, reason = "programs that use them get the warning")]
-pub mod diff {
-    pub use crate::compare::diff::{
-        Change, Columns, Counted, Difference, Document, FEWEST, Figure, Measured, OfCell, OfQuantity, OfRun,
-        OfScenario, OfStudy, Parameter, Ruling, Runs, Study, Turn, Values, Wish,
-    };
-}
-
-/// Histories of client operations: their linearizability, and the formats of their files.
-pub mod history {
-    pub use squall_core::history::{
-        Answer, BUDGET, History, Judgement, Operation, Outcome, Request, State, assumptions, judge,
-        judge_from, picture, ruling, search, window, witness,
-    };
-    #[cfg(feature = "program")]
-    pub use squall_traces::history::{form, mistake, read, value};
-}
-
-/// What a run showed, as one value, and its forms: text, Markdown, HTML and JSON.
-pub mod report {
-    #[cfg(feature = "program")]
-    pub use crate::render::{batch, html, json, markdown, text};
-    pub use squall_judges::report::{
-        Aborts, Announced, Answer, Awaited, Believed, Blame, Breakers, Bucket, Candidacy, Cause,
-        ClientOutage, Counters, Coverage, Denials, Election, Evidence, Excuse, Expected, Explanation,
-        ExtendedReport, FaultSpan, Flooded, FrameFaults, Group, GroupService, Host, Inbox, Interruption,
-        Judgement, Judges, Lag, Laggard, Lane, LastRecords, Leadership, Livelock, Losses, LostWrites,
-        Metrics, NoChanges, NoTransfers, OfNode, OneBreaker, Order, OrderState, Outage, Outcome, Part, Point,
-        Reached, Rejections, Reply, Report, RunVerdict, Served, ServiceFigures, Share, SlowPeriod, Source,
-        Standstill, StandstillSums, State, Stretch, Summary, Suspect, Task, Timeline, Timelines, Untested,
-        Waits, Waived, Waiver, Window, WriteAudit, kept_apart, option_of_other, shell_word, with_other,
-    };
-    #[doc(hidden)]
-    pub use squall_judges::report::{Shortfall, format, parameters};
-}
-
-/// The low-level parts of runs: parallel work, progress and files. Start with [`Run`] instead.
-pub mod runner {
-    #[cfg(feature = "program")]
-    #[allow(deprecated, reason = "only its module is deprecated")]
+pub mod internal {
     pub use crate::explain::advise::released::paired_runs;
-    #[cfg(feature = "program")]
-    pub use crate::fuzz::campaign::results_file::{ResultsFile, ResultsReader};
-    #[cfg(feature = "program")]
-    pub use crate::system::files::{
-        LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,
-        report_when_interrupted, together::write_together, was_interrupted, writable_folder,
-    };
-    pub use squall_fuzzer::runner::{
-        ADVICE, BrokenRule, BrokenRules, Checkpoints, Decisive, Difference, FileError, Finding, Harm, Hunt,
-        Hunter, IdleCandidate, Look, Options, Panicked, Progress, Proof, Proven, Prover, RandomRun,
-        SharedSoftware, Text, TextError, Tried, Window, attempt, attempt_with, attempts_like, broken_rules,
-        chain_to_panic, compare, decisive_record, evidence, excerpt, extend, extended_report, fails, find,
-        find_with, idle_candidate, in_order, is_repeated, is_standard_input, judge, kind_name, kind_name_in,
-        kind_names, look, open_text, out_of_reach, parse_checkpoints, read_text, remedy, repeat, report,
-        simulate, statable, trial, watch, without_cause,
-    };
-    #[doc(hidden)]
-    pub use squall_fuzzer::runner::{MARK, Own, error, open, read_limited, shrunk};
+    pub use crate::fuzz::campaign::{Campaign, Sample, Shard};
+    pub use crate::render::{batch, html, json, markdown, text};
+    pub use crate::system::files::{report_when_interrupted, was_interrupted};
 
-    /// Planted bugs and outages with a known cause, which test the checkers and the blame.
-    #[cfg(feature = "program")]
+    /// `squall advise`.
+    pub mod advise {
+        pub use crate::explain::advise::{
+            Advice, AsItStands, Change, FIRST, Means, Measure, OfSetting, Recommendation, Rehearsal,
+            RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, Versus, better, crash, grid, horizon, measures,
+            one_way, other_options, other_timers, promising, quiet, thesis_rule,
+        };
+    }
+
+    /// `squall diff`.
+    pub mod diff {
+        pub use crate::compare::diff::{
+            Change, Columns, Counted, Difference, Document, FEWEST, Figure, Measured, OfCell, OfQuantity,
+            OfRun, OfScenario, OfStudy, Parameter, Ruling, Runs, Study, Turn, Values, Wish,
+        };
+    }
+
+    /// `squall gallery`.
     pub mod gallery {
         pub use crate::fuzz::gallery::{
             Breaks, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, Verdict, hunt, race,
         };
     }
-}
 
-/// Studies: measurements of a scenario over many seeds and a grid of parameters.
-#[cfg(feature = "program")]
-pub mod study {
-    pub use crate::compare::study::{
-        CellResult, Figures, Kind, PERCENTILES, Quantity, Results, Samples, csv, html, json, key, key_with,
-        markdown, picture, quantities, render,
-    };
-    pub use squall_fuzzer::study::{Flaw, Trial, Watch};
-}
-
-/// The trace of a run: records with their causes, and the formats for files.
-pub mod trace {
-    pub use squall_core::trace::{
-        ActionKind, Body, BreakerState, CLIENT_REQUEST, Causes, Chain, Channel, Condition, CorruptionKind,
-        Denial, Digest, Disowned, Excerpt, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST,
-        FaultSource, Focus, Focused, Forgery, Forgone, Hindrance, Impact, Loss, MembersPart, Note, Observer,
-        Operation, Origin, Outcome, Record, Rejection, Setting, StopReason, Story, Stretch, Trace, Trail,
-        digest, kept,
-    };
-    #[cfg(feature = "program")]
-    #[doc(hidden)]
-    pub use squall_traces::Scribe;
-    #[cfg(feature = "program")]
-    pub use squall_traces::{
-        ChromeTrace, Format, HistoryLines, JsonLines, KindName, ShiViz, TextLines, TraceWriter,
-    };
+    /// `squall study`.
+    pub mod study {
+        pub use crate::compare::study::{
+            CellResult, Figures, Kind, PERCENTILES, Quantity, Results, Samples, csv, html, json, key,
+            key_with, markdown, picture, quantities, render,
+        };
+    }
 }

@@ -4,7 +4,7 @@
 //! another seed than the one that states the capacity.
 
 use serde_json::Value;
-use squall::rng::{Stream, below};
+use squall_core::rng::{Stream, below};
 use std::process::Command;
 
 /// The shares of the capacity that are tried.

@@ -1,10 +1,10 @@
 //! Draws the edits that people make to a scenario without making its cluster worse.
 
-use squall::rng::{Stream, below};
-use squall::scenario;
 use squall_core::plan::Plan;
 use squall_core::rng::{Distribution, Rate};
+use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
+use squall_language::scenario;
 
 /// An edit of a text. It returns that text if it does not apply.
 type Edit = (&'static str, fn(&str, &mut Stream) -> String);

@@ -6,8 +6,8 @@
 use crate::scenarios::draw_with_load;
 use crate::{FURTHER_ROUND, fuzz, row, testbed};
 use squall::Run;
-use squall::report::RunVerdict;
 use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_judges::report::RunVerdict;
 
 const RATES: [u64; 3] = [300, 500, 1_000];
 

@@ -15,8 +15,8 @@ mod sound;
 mod table;
 
 use serde_json::Value;
-use squall::scenario;
 use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_language::scenario;
 use std::process::Command;
 
 /// No table and no search has the seeds of this round, or of the next ones.

@@ -6,10 +6,11 @@
 use crate::mutations::{MUTATIONS, Mutation};
 use crate::{FURTHER_ROUND, fuzz, row, testbed};
 use serde_json::Value;
-use squall::report::RunVerdict;
-use squall::rng::{Stream, below};
-use squall::{Run, scenario};
+use squall::Run;
+use squall_core::rng::{Stream, below};
 use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_judges::report::RunVerdict;
+use squall_language::scenario;
 
 const FURTHER_RUNS: usize = 60;
 

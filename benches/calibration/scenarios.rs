@@ -1,6 +1,6 @@
 //! Draws ordinary scenarios whose goals are near their limits.
 
-use squall::rng::{Stream, below};
+use squall_core::rng::{Stream, below};
 
 /// A scenario, and whether the loss of one node, and of one site, stops it.
 pub(crate) struct Drawn {

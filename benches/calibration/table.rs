@@ -4,9 +4,10 @@
 //! benchmark also checks the layout by counting quorums, and some runs that ended early against whole ones.
 
 use crate::scenarios::{Drawn, draw};
-use squall::report::RunVerdict;
-use squall::{Fuzzer, Run, scenario};
+use squall::{Fuzzer, Run};
 use squall_fuzzer::failure_modes::{Excuses, Observation, Row, SeedRun, Table, Testbed};
+use squall_judges::report::RunVerdict;
+use squall_language::scenario;
 
 const REFERENCE_RUNS: usize = 200;
 

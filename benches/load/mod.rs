@@ -1,12 +1,12 @@
 //! The loads of the benchmarks, for any observer.
 #![allow(dead_code, unreachable_pub, reason = "each user needs its part")]
 
-use squall::adapters;
-use squall::plan::{Implementation, Plan};
-use squall::rpc::store::encode_operation;
-use squall::time::Duration;
-use squall::trace::{Observer, Operation};
-use squall::world::World;
+use squall_core::plan::{Implementation, Plan};
+use squall_core::rpc::store::encode_operation;
+use squall_core::time::Duration;
+use squall_core::trace::{Observer, Operation};
+use squall_core::world::World;
+use squall_language::adapters;
 use std::time::Instant;
 
 /// Log size in bytes, a thousand entries, at which a node compacts its log. Real servers compact too, and so
@@ -21,7 +21,7 @@ pub fn plan(nodes: u32, cut_after: Option<u32>, clients: &str) -> Plan {
             cluster: (voters: {nodes}, disk: (flush: Constant("0s")){raft}),
             network: (default: (latency: Constant("1ms"))){clients})"#
     );
-    squall::scenario::read(&text).expect("a sound scenario").0
+    squall_language::scenario::read(&text).expect("a sound scenario").0
 }
 
 /// Clients that ask for a thousand operations a second.

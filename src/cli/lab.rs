@@ -246,7 +246,6 @@ fn kind_of(file: &Path) -> Kind {
 }
 
 /// Calls `work`, which makes runs. Returns `None` if they are still under way a second after an interrupt.
-#[doc(hidden)]
 pub fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
     crate::system::files::unless_interrupted(work)
 }

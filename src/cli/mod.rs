@@ -7,16 +7,12 @@
 //! Results go to standard output, diagnostics and progress to standard error.
 
 mod access;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod advise;
 mod answer;
 mod check;
 mod check_history;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod compare;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diagnose;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diff;
 mod ending;
 mod explain;

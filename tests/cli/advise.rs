@@ -446,13 +446,12 @@ fn each_system_reads_its_advice_back() {
 }
 
 #[test]
-#[allow(deprecated, reason = "the measures are not printed one by one")]
 fn remedies_are_accepted_by_the_system_and_by_check() {
     let names = |cluster: &str| {
         let plan = crate::common::plan(&format!(
             r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, {cluster}))"#
         ));
-        squall::advise::other_timers(&plan, None).into_iter().map(|it| it.name).collect::<Vec<_>>()
+        squall::internal::advise::other_timers(&plan, None).into_iter().map(|it| it.name).collect::<Vec<_>>()
     };
     let flags = [
         "--heartbeat-interval=200 --election-timeout=2000",

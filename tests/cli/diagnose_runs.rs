@@ -227,7 +227,7 @@ fn the_forecast_is_what_long_runs_of_the_same_disks_show() {
     json(&["diagnose", &file, "--out", &out, "--seeds", "0..10"]);
     let scenario = fs::read_to_string(out).expect("a scenario");
     let mut plan = crate::common::plan(&scenario.replace("rate: 25", "rate: 10"));
-    plan.duration = squall::time::Duration::from_secs(900);
+    plan.duration = squall_core::time::Duration::from_secs(900);
     let elections: u64 = (0..24).map(|seed| crate::common::report(&plan, seed).counters.elections - 1).sum();
     let daily = 4.0 * elections as f64;
     assert!(

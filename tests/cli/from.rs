@@ -11,9 +11,9 @@ use std::process::Output;
 fn cluster(output: &Output) -> String {
     exits(output, 0);
     let text = stdout(output);
-    let (plan, warnings) = squall::scenario::read(&text).expect("a scenario");
+    let (plan, warnings) = squall_language::scenario::read(&text).expect("a scenario");
     assert_eq!(warnings, []);
-    let timers = |raft: &squall::replica::Options| {
+    let timers = |raft: &squall_core::replica::Options| {
         let (shortest, longest) = raft.election_timeout;
         format!("{} {shortest}..{longest} {}", raft.heartbeat, raft.pre_vote)
     };
@@ -38,7 +38,7 @@ fn each_recipe_fits_slower_timers_and_passes_with_faster_ones() {
     for file in recipes {
         let name = file.file_stem().and_then(|name| name.to_str()).expect("a name");
         let (recipe, _) =
-            squall::scenario::read(&fs::read_to_string(&file).expect("a file")).expect("a recipe");
+            squall_language::scenario::read(&fs::read_to_string(&file).expect("a file")).expect("a recipe");
         for (flags, timers, stretch) in [
             ("--heartbeat-interval 500 --election-timeout 5000 --snapshot-count 9", "500ms 5s..10s true", 5),
             ("--heartbeat-interval 50 --election-timeout 500", "50ms 500ms..1s true", 1),
@@ -46,7 +46,7 @@ fn each_recipe_fits_slower_timers_and_passes_with_faster_ones() {
             let output = squall(format!("from --recipe {name} -- etcd {flags}").split(' '));
             assert_eq!(cluster(&output), format!("{} {timers}", recipe.cluster.voters));
 
-            let (plan, _) = squall::scenario::read(&stdout(&output)).expect("a scenario");
+            let (plan, _) = squall_language::scenario::read(&stdout(&output)).expect("a scenario");
             assert_eq!(plan.duration, recipe.duration.saturating_mul(stretch), "{name}");
             assert_eq!(plan.expectations, recipe.expectations, "{name}");
             assert_eq!(
@@ -144,7 +144,7 @@ fn the_defaults_of_each_system_survive_a_crash() {
         let report = common::report(&plan, 1);
         assert_eq!(
             (report.verdict, report.elections.len()),
-            (squall::report::RunVerdict::Pass, 2),
+            (squall_judges::report::RunVerdict::Pass, 2),
             "{system}"
         );
     }
@@ -183,7 +183,7 @@ fn the_goal_and_the_clients_never_follow_the_imported_timers() {
 #[test]
 fn a_failover_of_minutes_misses_the_goal() {
     let plan = common::plan(&stdout(&import("storage \"raft\" { performance_multiplier = 100 }")));
-    assert_eq!(common::report(&plan, 1).verdict, squall::report::RunVerdict::Expectation);
+    assert_eq!(common::report(&plan, 1).verdict, squall_judges::report::RunVerdict::Expectation);
 }
 
 #[test]
@@ -341,7 +341,7 @@ fn further_settings_of_etcd_have_their_counterparts() {
     let plan = common::plan(&stdout(&output));
     assert_eq!((plan.extras.raft.max_learners, plan.extras.raft.unchecked_changes), (Some(2), true));
     assert_eq!(plan.cluster.raft.snapshot_every.map(u32::from), Some(10_000));
-    assert!(matches!(plan.faults[0].action, squall::plan::Action::LoseFlush(_)));
+    assert!(matches!(plan.faults[0].action, squall_core::plan::Action::LoseFlush(_)));
 }
 
 #[test]
@@ -418,8 +418,8 @@ fn the_scenario_goes_to_a_file_but_never_over_the_settings() {
 /// Damaged files end with a scenario or with a mistake, never with a panic.
 #[test]
 fn damaged_files_are_read_or_refused() {
-    let mut stream = squall::rng::Stream::new(1, "damage", 0, 0);
-    let mut below = |bound: usize| squall::rng::below(stream.word(), bound as u64) as usize;
+    let mut stream = squall_core::rng::Stream::new(1, "damage", 0, 0);
+    let mut below = |bound: usize| squall_core::rng::below(stream.word(), bound as u64) as usize;
     let mut files: Vec<_> = fs::read_dir(path("tests/fixtures/settings"))
         .expect("a folder")
         .map(|it| it.expect("a file").path())
@@ -524,7 +524,8 @@ fn k3s_drops_an_argument_without_a_value() {
 fn the_goal_says_when_no_timers_can_meet_it() {
     for voters in 1..=3 {
         let scenario = stdout(&import(&format!("server = true\nbootstrap_expect = {voters}")));
-        let passes = common::report(&common::plan(&scenario), 1).verdict == squall::report::RunVerdict::Pass;
+        let passes =
+            common::report(&common::plan(&scenario), 1).verdict == squall_judges::report::RunVerdict::Pass;
         assert_eq!(scenario.contains("no timers can meet this goal"), !passes, "{scenario}");
     }
 }

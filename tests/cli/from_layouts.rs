@@ -22,7 +22,7 @@ fn outcome(case: &str) -> String {
     exits(&output, 0);
 
     let text = stdout(&output);
-    let (plan, warnings) = squall::scenario::read(&text).expect("a scenario");
+    let (plan, warnings) = squall_language::scenario::read(&text).expect("a scenario");
     assert_eq!(warnings, []);
 
     let messages = stderr(&output).split_whitespace().collect::<Vec<_>>().join(" ");

@@ -3,7 +3,7 @@
 use super::{exits, squall_in, stderr, stdout};
 use crate::common::some_of;
 use crate::fuzzer::innocents::asked_seeds;
-use squall::rng::{Stream, below};
+use squall_core::rng::{Stream, below};
 use std::fs;
 use std::process::Output;
 

@@ -4,10 +4,10 @@
 use super::{common, exits, path, squall, stderr, stdout};
 use regex::Regex;
 use serde::Deserialize;
-use squall::plan::{Expectation, Plan};
-use squall::report::format::short;
-use squall::report::{Judgement, RunVerdict};
-use squall::time::Duration;
+use squall_core::plan::{Expectation, Plan};
+use squall_core::time::Duration;
+use squall_judges::report::format::short;
+use squall_judges::report::{Judgement, RunVerdict};
 use std::fs;
 
 const GUIDE: &str = "docs/incidents.md";

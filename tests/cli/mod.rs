@@ -493,7 +493,7 @@ fn check_says_of_every_scenario_whether_it_is_valid() {
 #[test]
 fn the_library_replays_a_seed_as_the_command_does() {
     let text = fs::read_to_string(path("scenarios/leader-crash.ron")).expect("a scenario");
-    let (plan, _) = squall::scenario::read(&text).expect("valid");
+    let (plan, _) = squall_language::scenario::read(&text).expect("valid");
     let report = squall::Run::new(&plan).with_seed(7).judge().report();
 
     let printed = stdout(&squall(["run", "leader-crash", "--seed", "7"]));

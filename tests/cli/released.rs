@@ -167,7 +167,7 @@ fn nothing_of_a_generated_scenario_is_lost_in_reading() {
         assert!(all.iter().filter(is_generated).count() >= 6);
         for file in all.iter().filter(is_generated) {
             let old = release.read(file);
-            let new = squall::scenario::write(&plan(&old));
+            let new = squall_language::scenario::write(&plan(&old));
             let mut kept = words(&new).into_iter();
             let lost = words(&old).into_iter().find(|word| !kept.any(|it| it == *word));
             assert_eq!(lost, None, "{}/{file} is read as\n{new}", release.commit);
@@ -490,7 +490,10 @@ fn a_study_goes_on_in_its_folder_and_keeps_what_another_version_measured() {
         assert!(stderr(&output).contains(&format!("kept in {aside}\n24 trials")), "{}", stderr(&output));
         for (text, file) in old {
             assert_eq!(release.read(&format!("{aside}/{file}")), text);
-            assert!(!file.starts_with("cells") || squall::study::Samples::parse(&text).is_some(), "{file}");
+            assert!(
+                !file.starts_with("cells") || squall::internal::study::Samples::parse(&text).is_some(),
+                "{file}"
+            );
         }
         assert_eq!(release.read("study/notes.txt"), "mine");
         assert!(!stderr(&release.squall("study study.ron --seeds 0..4 --out study")).contains("note:"));

@@ -2,11 +2,11 @@
 
 use super::{squall, stdout, without_regressions, written};
 use crate::common::plan;
-use squall::plan::Transport;
+use squall_core::plan::Transport;
 
 /// A shipped profile whose runs use TCP.
 fn over_tcp(profile: &str) -> String {
-    let text = squall::scenario::shipped::profile(profile).expect("a profile");
+    let text = squall_language::scenario::shipped::profile(profile).expect("a profile");
     match text.contains("network: (") {
         true => text.replacen("network: (", "network: (transport: Tcp, ", 1),
         false => text.replacen("cluster: (", "network: (transport: Tcp), cluster: (", 1),

@@ -1,13 +1,14 @@
 //! Helpers to hunt for planted bugs, shared by tests and `benches/shrink.rs`.
 #![allow(dead_code, unreachable_pub, reason = "each user needs its part")]
 
-use squall::fuzz::{Sample, draw};
-use squall::plan::{Plan, Profile};
-use squall::replica::Bug;
-use squall::report::{Judges, Report};
-use squall::runner::gallery::{Breaks, Exhibit, GALLERY};
-use squall::runner::{Options, in_order, judge};
-use squall::scenario::read_profile;
+use squall::internal::Sample;
+use squall::internal::gallery::{Breaks, Exhibit, GALLERY};
+use squall_core::plan::{Plan, Profile};
+use squall_core::replica::Bug;
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner::{Options, in_order, judge};
+use squall_judges::report::{Judges, Report};
+use squall_language::scenario::read_profile;
 use std::ops::ControlFlow;
 use std::path::Path;
 

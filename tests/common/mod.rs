@@ -6,16 +6,16 @@ mod seeds;
 #[allow(unused_imports, reason = "each test uses its part")]
 pub(crate) use seeds::some_of;
 
-use squall::plan::Plan;
-use squall::report::{Judges, Report};
-use squall::runner::{Options, judge, watch};
-use squall::trace::{Observer, Record};
-use squall::world::End;
+use squall_core::plan::Plan;
+use squall_core::trace::{Observer, Record};
+use squall_core::world::End;
+use squall_fuzzer::runner::{Options, judge, watch};
+use squall_judges::report::{Judges, Report};
 use std::path::{Path, PathBuf};
 
 /// The plan of a scenario text.
 pub fn plan(text: &str) -> Plan {
-    match squall::scenario::read(text) {
+    match squall_language::scenario::read(text) {
         Ok((plan, _)) => plan,
         Err(errors) => panic!("{}", errors.render("test", text, false)),
     }

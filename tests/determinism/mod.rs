@@ -5,9 +5,10 @@
 
 use crate::common;
 use common::{loaded, records, run};
-use squall::ids::{Address, NodeId};
-use squall::replica::Role;
-use squall::trace::{Body, FaultSource, JsonLines, Record, TraceWriter};
+use squall_core::ids::{Address, NodeId};
+use squall_core::replica::Role;
+use squall_core::trace::{Body, FaultSource, Record};
+use squall_traces::{JsonLines, TraceWriter};
 use std::collections::BTreeMap;
 
 #[test]
@@ -29,7 +30,7 @@ fn the_digest_does_not_depend_on_who_observes() {
     assert_eq!(kept.len() as u64, unseen.records);
     let mut lines = TraceWriter::new(Vec::new(), Box::new(JsonLines::new(|_| "")));
     assert_eq!(run(&plan, 1, &mut lines), unseen);
-    let mut judges = squall::report::Judges::new(&plan);
+    let mut judges = squall_judges::report::Judges::new(&plan);
     assert_eq!(run(&plan, 1, &mut judges), unseen);
 }
 

@@ -1,8 +1,8 @@
 //! Checks the guides to scenarios, profiles and studies, and generates the references.
 
 use crate::common::generated;
-use squall::scenario::vocabulary::Language;
-use squall::scenario::{read, read_profile, read_study, vocabulary, write};
+use squall_language::scenario::vocabulary::Language;
+use squall_language::scenario::{read, read_profile, read_study, vocabulary, write};
 use std::fs;
 
 const GUIDES: [&str; 3] = ["docs/scenarios.md", "docs/faults.md", "docs/expectations.md"];
@@ -136,5 +136,10 @@ fn the_references_are_up_to_date() {
         let name = language.name();
         write(name, &format!("The fields of a {name}"), guide, vocabulary::markdown(language));
     }
-    write("features", "Features of implementations", "implementations.md", squall::adapters::markdown());
+    write(
+        "features",
+        "Features of implementations",
+        "implementations.md",
+        squall_language::adapters::markdown(),
+    );
 }

@@ -1,17 +1,17 @@
 //! Every Raft owes recovery: random runs catch deadlocks whatever the timers, and say so if they could not.
 
 use crate::hunt::{profile, shipped};
-use squall::fuzz::{Drawn, Failure, Strategy};
-use squall::ids::{NodeId, Term};
-use squall::plan::{Core, Expectation, Plan, Profile};
-use squall::raft::RaftSoftware;
-use squall::replica::*;
-use squall::report::{Report, RunVerdict};
-use squall::rng::{Expansion, Rate};
-use squall::runner::{self, Hunt, RandomRun, SharedSoftware};
-use squall::scenario::{read, write};
 use squall::testing::Storm;
-use squall::time::{Duration, LocalTime};
+use squall_core::ids::{NodeId, Term};
+use squall_core::plan::{Core, Expectation, Plan, Profile};
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::*;
+use squall_core::rng::{Expansion, Rate};
+use squall_core::time::{Duration, LocalTime};
+use squall_fuzzer::fuzz::{Drawn, Failure, Strategy};
+use squall_fuzzer::runner::{self, Hunt, RandomRun, SharedSoftware};
+use squall_judges::report::{Report, RunVerdict};
+use squall_language::scenario::{read, write};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Deadlock {
@@ -290,7 +290,7 @@ fn the_user_names_the_bound() {
     let (profile, software) = (shipped("equal-timers"), software(Timers::Fixed(5_000), false, None));
     assert!(first_failure(hunt(&profile, Strategy::Blind, software), 5).is_none());
     let text = SHORT_RUNS.replace("settle:", "recover_within: \"40s\", settle:");
-    assert_eq!(squall::scenario::recover_within(&text), Some(Duration::from_secs(40)));
+    assert_eq!(squall_language::scenario::recover_within(&text), Some(Duration::from_secs(40)));
 }
 
 #[test]

@@ -2,15 +2,15 @@
 
 use crate::common;
 use common::{plan, report, run};
-use squall::fuzz::{Resolver, draw};
-use squall::host::Power;
-use squall::ids::{NodeId, NodeSet};
-use squall::plan::{Core, Expectation, Plan};
-use squall::raft::RaftSoftware;
-use squall::report::Judgement;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Record};
-use squall::world::{View, World};
+use squall_core::host::Power;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Core, Expectation, Plan};
+use squall_core::raft::RaftSoftware;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Record};
+use squall_core::world::{View, World};
+use squall_fuzzer::fuzz::{Resolver, draw};
+use squall_judges::report::Judgement;
 use std::collections::BTreeSet;
 
 const MS: u64 = 1_000_000;
@@ -104,7 +104,8 @@ fn within_the_core_nothing_stays_wrong_and_elsewhere_it_does() {
         let astray: BTreeSet<_> = astray.filter_map(|record| record.cause).collect();
         let later = records.iter().skip_while(|record| !matches!(record.body, Body::SettledFor { .. }));
         for record in later {
-            let is_hit = |node: squall::ids::Address| node.as_node().is_some_and(|node| core.contains(node));
+            let is_hit =
+                |node: squall_core::ids::Address| node.as_node().is_some_and(|node| core.contains(node));
             match record.body {
                 Body::FaultStarted { .. } => panic!("seed {seed}: {record}"),
                 Body::Forged { .. } | Body::Crashed => assert!(!is_hit(record.node), "seed {seed}: {record}"),
@@ -133,7 +134,7 @@ fn a_run_with_a_core_is_a_script_with_the_same_digest() {
         let script = resolver.script(&plan, seed);
         let core = script.settle.map(|settle| settle.core);
         assert_eq!(core, Some(Core::Nodes(core_of(&records))));
-        let text = squall::scenario::write(&script);
+        let text = squall_language::scenario::write(&script);
         assert_eq!(common::plan(&text), script, "{text}");
         assert_eq!(run(&script, seed, &mut Vec::<Record>::new()).digest, digest, "seed {seed}");
     }
@@ -225,7 +226,7 @@ fn a_leader_is_owed_within_the_time_of_the_formula() {
                           flush: ("1ms", "1ms"){switches}),
                 network: (latency: ("2ms", "2ms")))"#
         );
-        let (profile, _) = squall::scenario::read_profile(&text).expect("a profile");
+        let (profile, _) = squall_language::scenario::read_profile(&text).expect("a profile");
         let bound = Duration::from_millis(expected);
         let owed = &draw(&profile, 1).expectations[0];
         assert!(matches!(owed, Expectation::LeaderWithin { bound: it, .. } if *it == bound), "{owed:?}");

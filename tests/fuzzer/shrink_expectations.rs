@@ -1,12 +1,12 @@
 //! A failed expectation shrinks to a scenario that fails for the same reason, and by about as much.
 
 use crate::common::plan;
-use squall::fuzz::Shrink;
-use squall::plan::{Action, End, Plan};
-use squall::report::{Cause, Report, RunVerdict};
-use squall::runner::{Options, attempts_like, find, report};
-use squall::scenario::write;
-use squall::time::Duration;
+use squall_core::plan::{Action, End, Plan};
+use squall_core::time::Duration;
+use squall_fuzzer::fuzz::Shrink;
+use squall_fuzzer::runner::{Options, attempts_like, find, report};
+use squall_judges::report::{Cause, Report, RunVerdict};
+use squall_language::scenario::write;
 
 /// The smallest plan, and the reports of the original and of that plan.
 fn shrunk(original: &Plan) -> (Plan, Report, Report) {

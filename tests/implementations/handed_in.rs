@@ -1,10 +1,10 @@
 //! `Run` and `Fuzzer` take a user's software, and honour what it lacks.
 
 use crate::fuzzer::hunts::negligent::Negligent;
-use squall::plan::Implementation;
-use squall::scenario::read_for;
 use squall::testing::Storm;
 use squall::{Fuzzer, Run};
+use squall_core::plan::Implementation;
+use squall_language::scenario::read_for;
 
 fn scenario(cluster: &str) -> String {
     format!(

@@ -1,9 +1,9 @@
 //! Rules that software judges by itself, in a hunt.
 
-use squall::raft::RaftSoftware;
-use squall::replica::*;
 use squall::testing::Storm;
-use squall::time::LocalTime;
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::*;
+use squall_core::time::LocalTime;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 

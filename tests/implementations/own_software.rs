@@ -2,17 +2,17 @@
 
 use crate::common;
 use common::{plan, some_of};
-use squall::ids::{Index, NodeId, Term, WriteId};
-use squall::plan::Plan;
-use squall::raft::RaftSoftware;
-use squall::replica::*;
-use squall::report::{Judges, Report};
-use squall::rng::{Expansion, Rate};
-use squall::runner::{Options, SharedSoftware, judge};
 use squall::testing::Storm;
-use squall::time::LocalTime;
-use squall::trace::{Body, Record};
-use squall::world::World;
+use squall_core::ids::{Index, NodeId, Term, WriteId};
+use squall_core::plan::Plan;
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::*;
+use squall_core::rng::{Expansion, Rate};
+use squall_core::time::LocalTime;
+use squall_core::trace::{Body, Record};
+use squall_core::world::World;
+use squall_fuzzer::runner::{Options, SharedSoftware, judge};
+use squall_judges::report::{Judges, Report};
 
 /// Squall's Raft, with a hook that changes the effects of each step.
 struct Wrapped(fn() -> Box<dyn Pass>);
@@ -280,7 +280,7 @@ impl Pass for Panics {
     }
 }
 
-impl squall::adapters::Guests for Panics {
+impl squall_language::adapters::Guests for Panics {
     fn find(&self, _: &str) -> Result<SharedSoftware, (String, String)> {
         static SOFTWARE: Wrapped = Wrapped(|| Box::new(Panics));
         Ok(&SOFTWARE)
@@ -289,14 +289,18 @@ impl squall::adapters::Guests for Panics {
 
 #[test]
 fn the_chain_to_a_panic_names_the_node_and_the_message() {
-    squall::adapters::invite(&Panics);
+    squall_language::adapters::invite(&Panics);
     let plan = plan(
         r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 2, first_leader: 1, implementation: Guest("panics")))"#,
     );
-    let broken = squall::runner::chain_to_panic(&plan, &squall::runner::report(&plan)).expect("a panic");
+    let broken =
+        squall_fuzzer::runner::chain_to_panic(&plan, &squall_fuzzer::runner::report(&plan)).expect("a panic");
     assert!(broken.violation.message.contains("a step of n2: no votes here"), "{broken:?}");
     let last = broken.chain.last().expect("a record").body;
-    assert!(matches!(last, Body::Delivered { kind: squall::raft::message::REQUEST_VOTE, .. }), "{last:?}");
+    assert!(
+        matches!(last, Body::Delivered { kind: squall_core::raft::message::REQUEST_VOTE, .. }),
+        "{last:?}"
+    );
 }
 
 /// Software that refuses to start.
@@ -418,7 +422,7 @@ fn forgotten_effects_are_named_and_explain_the_outages() {
 fn correct_raft_forgets_nothing() {
     let profile = crate::hunt::shipped("default");
     for seed in some_of(0..100) {
-        let plan = squall::fuzz::draw(&profile, seed);
+        let plan = squall_fuzzer::fuzz::draw(&profile, seed);
         let mistakes = crate::hunt::report(&plan).mistakes;
         assert!(mistakes.iter().all(|it| it.contains("refused to start")), "seed {seed}: {mistakes:?}");
     }
@@ -443,7 +447,10 @@ fn a_refusal_after_a_write_is_not_put_down_to_the_disk() {
         r#"(format: 1, name: "test", duration: "2s", cluster: (voters: 2, first_leader: 1, logs: Each([[1], [1, 1]])))"#,
     );
     let first = report(&plan, &SOFTWARE).elections[0].why.candidacies[0].clone();
-    assert_eq!((first.node, first.replies[0].answer), (NodeId(1), squall::report::Answer::Refused(None)));
+    assert_eq!(
+        (first.node, first.replies[0].answer),
+        (NodeId(1), squall_judges::report::Answer::Refused(None))
+    );
 }
 
 /// Squall's Raft, but it panics if it is asked for what it says it lacks.

@@ -2,10 +2,10 @@
 
 use crate::common::{plan, some_of};
 use crate::fuzzer::innocents::asked_seeds;
-use squall::report::{ExtendedReport, Judgement};
-use squall::rng::{Stream, below};
-use squall::runner::extended_report;
-use squall::time::Duration;
+use squall_core::rng::{Stream, below};
+use squall_core::time::Duration;
+use squall_fuzzer::runner::extended_report;
+use squall_judges::report::{ExtendedReport, Judgement};
 use std::ops::Range;
 
 const TIMERS: &[&str] = &[

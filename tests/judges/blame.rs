@@ -2,12 +2,12 @@
 //! them prove.
 
 use crate::common::{plan, shipped};
-use squall::ids::NodeId;
-use squall::plan::Plan;
-use squall::report::{Awaited, ExtendedReport, Judges, Report, Source, Suspect};
-use squall::runner::{self, Harm, Options, Proof, Prover};
-use squall::time::{Duration, Time};
-use squall::trace::{Channel, Hindrance, Impact, Observer, Origin, Record, Setting};
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Channel, Hindrance, Impact, Observer, Origin, Record, Setting};
+use squall_fuzzer::runner::{self, Harm, Options, Proof, Prover};
+use squall_judges::report::{Awaited, ExtendedReport, Judges, Report, Source, Suspect};
 
 /// Three voters of which n1 leads first, with this in their cluster and these faults.
 fn scenario(cluster: &str, faults: &str, seed: u64) -> Plan {
@@ -122,7 +122,7 @@ fn a_setting_is_blamed_if_no_fault_is() {
 #[test]
 fn software_that_deadlocks_is_said_to_wait() {
     let mut plan = shipped("findings/raft-rs-priority-deadlock");
-    plan.cluster.implementation = squall::plan::Implementation::RaftRs;
+    plan.cluster.implementation = squall_core::plan::Implementation::RaftRs;
     let report = runner::extended_report(&plan);
     let place = longest(&report);
     let (outage, blame) = (&report.outages[place], &report.blames[place]);
@@ -177,7 +177,7 @@ fn records_alone_show_cuts_and_crashes() {
     let plan = scenario("", &format!(r#"{CUT}, (id: "down", at: "1s", for: "5s", do: Crash(Node(3)))"#), 0);
     let mut judges = Judges::new(&plan);
     let end = runner::watch(&plan, 0, &mut RecordsOnly(&mut judges), &Options::default()).expect("no panic");
-    let outcome = squall::report::Outcome { end: end.time, ..Default::default() };
+    let outcome = squall_judges::report::Outcome { end: end.time, ..Default::default() };
     let report = ExtendedReport::new(Report::new(&plan, &judges, outcome), &plan, &judges, None);
     assert_eq!(report.outage_faults(longest(&report)), ["cut", "down"]);
 }
@@ -297,7 +297,7 @@ fn an_overload_outlasts_its_fault_only_in_an_outage_that_does() {
 
 #[test]
 fn each_outage_of_the_gallery_is_worded_as_its_scenario_says() {
-    for situation in runner::gallery::Situation::all().expect("valid scenarios") {
+    for situation in squall::internal::gallery::Situation::all().expect("valid scenarios") {
         let is_worded =
             |seed: &u64| situation.tell(*seed).outage.is_some_and(|it| it.why.contains(situation.cause));
         assert!((0..3).filter(is_worded).nth(1).is_some(), "{}: {:?}", situation.name, situation.tell(0));

@@ -1,12 +1,12 @@
 //! The reasons in a report are true: what they name took part, at the time that they say.
 
 use crate::common::plan;
-use squall::ids::NodeId;
-use squall::plan::Plan;
-use squall::report::{Cause, ExtendedReport, Outage, Source};
-use squall::runner::{self, Options};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Hindrance, Impact, Observer, Origin, Outcome, Record, Setting};
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Hindrance, Impact, Observer, Origin, Outcome, Record, Setting};
+use squall_fuzzer::runner::{self, Options};
+use squall_judges::report::{Cause, ExtendedReport, Outage, Source};
 
 /// Three voters of which n1 leads first, with this in their cluster, and these faults.
 fn scenario(cluster: &str, faults: &str, seed: u64) -> Plan {

@@ -3,14 +3,14 @@
 //! A run with other settings than its judges know of stands in for a broken defence.
 
 use crate::common::{plan, run};
-use squall::check::Verdict;
-use squall::ids::Address;
-use squall::plan::Plan;
-use squall::report::{Judges, RunVerdict};
-use squall::runner::{self, Options};
-use squall::time::Time;
+use squall_core::check::Verdict;
 use squall_core::check::mistake::Value;
+use squall_core::ids::Address;
+use squall_core::plan::Plan;
+use squall_core::time::Time;
 use squall_core::trace::{Observer, Record, Stimulus};
+use squall_fuzzer::runner::{self, Options};
+use squall_judges::report::{Judges, RunVerdict};
 
 /// A cluster with all defences, and faults that keep each of them busy.
 const GUARDED: &str = r#"(

@@ -3,10 +3,10 @@
 use super::twin;
 use crate::common::{plan, some_of};
 use crate::fuzzer::innocents::asked_seeds;
-use squall::report::ExtendedReport;
-use squall::rng::{Stream, below};
-use squall::runner::extended_report;
-use squall::time::Duration;
+use squall_core::rng::{Stream, below};
+use squall_core::time::Duration;
+use squall_fuzzer::runner::extended_report;
+use squall_judges::report::ExtendedReport;
 
 /// A run in which the group `near` asks the leader, and `far` only a follower.
 fn run(seed: u64, rate: u32, fault: &str) -> ExtendedReport {

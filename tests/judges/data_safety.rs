@@ -5,11 +5,11 @@ use crate::common::plan;
 use crate::fuzzer::innocents::asked_seeds;
 use crate::fuzzer::innocents::drafts::{Aim, aims, draw};
 use squall::Run;
-use squall::plan::{Action, Core, Hits, Integrity, Plan, Settle, Target};
-use squall::replica::ReadBy;
-use squall::report::{Report, RunVerdict};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Operation, Outcome, Record};
+use squall_core::plan::{Action, Core, Hits, Integrity, Plan, Settle, Target};
+use squall_core::replica::ReadBy;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Operation, Outcome, Record};
+use squall_judges::report::{Report, RunVerdict};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
@@ -88,7 +88,7 @@ fn no_drawn_scenario_passes_if_its_history_shows_a_lost_write() {
         let report = Run::new(&plan).observed_by(&mut records).judge().bare_report();
         let lost = lost_keys(&records);
 
-        let text = || squall::scenario::write(&plan);
+        let text = || squall_language::scenario::write(&plan);
         assert!(lost.is_empty() || report.failed(), "seed {seed} passes without keys {lost:?}:\n{}", text());
         losses += u64::from(!lost.is_empty());
         passes += u64::from(!report.failed());
@@ -99,7 +99,8 @@ fn no_drawn_scenario_passes_if_its_history_shows_a_lost_write() {
 
 /// One aim for each action of the language.
 fn aims_at_faults() -> Vec<Aim> {
-    let section = squall::scenario::vocabulary::vocabulary().find(|section| section.name == "Action");
+    let section =
+        squall_language::scenario::vocabulary::vocabulary().find(|section| section.name == "Action");
     let actions = section.expect("the section of actions").entries;
     aims().into_iter().filter(|aim| actions.contains(aim.entry)).collect()
 }

@@ -1,11 +1,11 @@
 //! The chain to a broken rule holds the record that shows the mistake, and names it.
 
 use crate::common::{plan, report, shipped};
-use squall::ids::{Index, NodeId};
-use squall::plan::Plan;
-use squall::replica::Role;
-use squall::runner::{IdleCandidate, broken_rules, decisive_record, idle_candidate};
-use squall::trace::{Body, MembersPart, Record};
+use squall_core::ids::{Index, NodeId};
+use squall_core::plan::Plan;
+use squall_core::replica::Role;
+use squall_core::trace::{Body, MembersPart, Record};
+use squall_fuzzer::runner::{IdleCandidate, broken_rules, decisive_record, idle_candidate};
 
 /// Whether a record is of this kind.
 macro_rules! is {

@@ -2,12 +2,12 @@
 
 use crate::common::{plan, some_of};
 use crate::hunt::{profile, shipped};
-use squall::fuzz::{Strategy, draw};
-use squall::plan::{Action, Plan};
-use squall::runner::{Hunt, extended_report};
-use squall::time::Time;
-use squall::trace::{ActionKind, Body, FaultSource, Record};
-use squall::world::World;
+use squall_core::plan::{Action, Plan};
+use squall_core::time::Time;
+use squall_core::trace::{ActionKind, Body, FaultSource, Record};
+use squall_core::world::World;
+use squall_fuzzer::fuzz::{Strategy, draw};
+use squall_fuzzer::runner::{Hunt, extended_report};
 use squall_judges::report::Effect;
 use std::collections::BTreeSet;
 
@@ -213,7 +213,7 @@ fn the_check_and_the_report_name_the_same_lacking_setting() {
         (scenario("", Some(retries), ""), "backoff after silence", "after_silence: true"),
         (scenario("", Some("backoff: (after_silence: true)"), ""), "backoff after silence", "retry_after"),
     ] {
-        let (plan, warnings) = squall::scenario::read(&text).expect("valid");
+        let (plan, warnings) = squall_language::scenario::read(&text).expect("valid");
         assert!(format!("{warnings:?}").contains(setting), "{warnings:?}");
         let effect = effect(&plan, name);
         assert!(!effect.took_effect && effect.text.contains(setting), "{effect:?}");
@@ -224,7 +224,7 @@ fn the_check_and_the_report_name_the_same_lacking_setting() {
 fn behaviour(plan: &Plan, left_out: &[FaultSource]) -> Vec<(Time, Body)> {
     let mut records: Vec<Record> = Vec::new();
     let mut world =
-        World::new(plan, squall::adapters::of(plan.cluster.implementation), plan.seed, &mut records);
+        World::new(plan, squall_language::adapters::of(plan.cluster.implementation), plan.seed, &mut records);
     left_out.iter().for_each(|source| world.leave_out(*source, Time::ZERO));
     world.run();
 

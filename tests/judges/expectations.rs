@@ -2,15 +2,15 @@
 
 use super::twin;
 use crate::common;
-use squall::ids::NodeId;
-use squall::plan::{
+use squall_core::ids::NodeId;
+use squall_core::plan::{
     Action, Arrival, End, Event, Expectation, Fault, Goodput, Mix, Moment, Plan, Property, Settle, Shape,
     Span, Start, Target,
 };
-use squall::replica::{Bug, ReadBy};
-use squall::report::{Excuse, Judgement, Report, RunVerdict};
-use squall::rng::{Rate, Stream, below};
-use squall::time::{Duration, Time};
+use squall_core::replica::{Bug, ReadBy};
+use squall_core::rng::{Rate, Stream, below};
+use squall_core::time::{Duration, Time};
+use squall_judges::report::{Excuse, Judgement, Report, RunVerdict};
 
 fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
@@ -72,7 +72,7 @@ fn storm(seed: u64) -> Plan {
             Expectation::Lag { node: None, at_least: Some(5), at_most: Some(draw(100)), during: span },
             Expectation::Count {
                 node: None,
-                event: squall::plan::Event::Candidacy,
+                event: squall_core::plan::Event::Candidacy,
                 at_least: Some(1),
                 at_most: Some(2),
                 during: span,
@@ -134,7 +134,7 @@ fn a_scenario_that_shows_a_planted_bug_passes_and_fails_without_the_bug() {
     assert_eq!(planted(Some(Bug::AckBeforeFlush), &[]).verdict, RunVerdict::Safety);
     let report = planted(Some(Bug::AckBeforeFlush), &shown);
     assert_eq!(report.verdict, RunVerdict::Pass, "{:?}", report.expectations);
-    let check = |check: &&squall::check::Check| check.name == Property::DurableCommit.name();
+    let check = |check: &&squall_core::check::Check| check.name == Property::DurableCommit.name();
     assert_eq!(report.excuse(report.checks.iter().find(check).expect("a check")), Some(Excuse::Expected));
     let report = planted(None, &shown);
     assert_eq!(report.verdict, RunVerdict::Expectation);
@@ -150,7 +150,7 @@ fn reports_and_scenarios_write_expectations_alike() {
     plan.expectations.extend(Event::ALL.iter().copied().map(Expectation::Never));
     plan.expectations.extend(Property::ALL.map(Expectation::Violates));
     plan.expectations.extend([Expectation::Linearizable, Expectation::ExactlyOnce]);
-    let scenario = squall::scenario::write(&plan);
+    let scenario = squall_language::scenario::write(&plan);
     for expected in report(&plan).expectations {
         assert!(scenario.contains(&expected.text), "{} is not in\n{scenario}", expected.text);
     }

@@ -3,13 +3,13 @@
 
 use crate::common;
 use common::{plan, report, shipped};
-use squall::fuzz::draw;
-use squall::plan::Plan;
-use squall::report::{Answer, Cause, Election};
-use squall::runner::{BrokenRule, BrokenRules, broken_rules, remedy, without_cause};
-use squall::scenario::read_profile;
-use squall::time::{Duration, Time};
-use squall::trace::{ActionKind, Body};
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Body};
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner::{BrokenRule, BrokenRules, broken_rules, remedy, without_cause};
+use squall_judges::report::{Answer, Cause, Election};
+use squall_language::scenario::read_profile;
 use std::collections::BTreeMap;
 
 /// The longest span of a run, but that of its start.
@@ -106,7 +106,7 @@ fn the_evidence_says_who_answered_what() {
     let plan = shipped("partial/chained-plain");
     let span = longest(&plan);
     let candidacy = span.why.candidacies.iter().find(|it| it.at >= span.from).expect("somebody asked in it");
-    let behind = Answer::Refused(Some(squall::replica::VoteRefusal::LogBehind));
+    let behind = Answer::Refused(Some(squall_core::replica::VoteRefusal::LogBehind));
     assert!(candidacy.replies.iter().any(|reply| reply.answer == behind), "{candidacy:?}");
     assert!(candidacy.replies.iter().any(|reply| matches!(reply.answer, Answer::Lost(_))), "{candidacy:?}");
 }
@@ -238,7 +238,7 @@ fn what_the_rule_contradicts_is_in_the_chain() {
     has("ack-before-flush", |body| matches!(body, Body::Delivered { .. }));
     let leaders = broken("own-vote-not-recorded").expect("it breaks a rule").chain;
     let leaders = leaders.iter().filter(|record| {
-        matches!(record.body, Body::RoleChanged { role: squall::replica::Role::Leader, .. })
+        matches!(record.body, Body::RoleChanged { role: squall_core::replica::Role::Leader, .. })
     });
     assert_eq!(leaders.count(), 2);
 }

@@ -1,10 +1,10 @@
 //! The report and the expectations give one figure for one thing, and groups of clients have their own.
 
 use crate::common::plan;
-use squall::report::{ExtendedReport, GroupService};
-use squall::runner::extended_report;
-use squall::time::Duration;
+use squall_core::time::Duration;
+use squall_fuzzer::runner::extended_report;
 use squall_judges::report::format::rounded_alike;
+use squall_judges::report::{ExtendedReport, GroupService};
 
 fn run(rest: &str, seed: u64) -> ExtendedReport {
     extended_report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))
@@ -123,7 +123,7 @@ fn a_downtime_of_writes_is_that_of_the_clients_who_write() {
 
     // Shrinking writes plans as text.
     let read = plan(&format!(r#"(format: 1, name: "test", {rest})"#));
-    assert_eq!(plan(&squall::scenario::write(&read)).expectations, read.expectations);
+    assert_eq!(plan(&squall_language::scenario::write(&read)).expectations, read.expectations);
 }
 
 #[test]

@@ -3,12 +3,12 @@
 
 use crate::common;
 use common::path;
-use squall::check::Verdict;
-use squall::plan::Expectation;
-use squall::replica::Bug;
-use squall::report::{Judges, Outcome, Report};
-use squall::runner::gallery::{Breaks, Exhibit, Found, GALLERY};
-use squall::runner::{Options, judge};
+use squall::internal::gallery::{Breaks, Exhibit, Found, GALLERY};
+use squall_core::check::Verdict;
+use squall_core::plan::Expectation;
+use squall_core::replica::Bug;
+use squall_fuzzer::runner::{Options, judge};
+use squall_judges::report::{Judges, Outcome, Report};
 use std::fs;
 
 #[test]
@@ -75,11 +75,11 @@ fn the_median_counts_a_hunt_without_success_as_the_longest() {
         let found = |seeds: &Option<u64>| Found {
             start: 0,
             seeds: seeds.unwrap_or(9),
-            simulated: squall::time::Duration::from_millis(seeds.unwrap_or(9)),
-            by: seeds.map(|_| squall::fuzz::Signature::Livelock),
+            simulated: squall_core::time::Duration::from_millis(seeds.unwrap_or(9)),
+            by: seeds.map(|_| squall_fuzzer::fuzz::Signature::Livelock),
         };
         let found = seeds.iter().map(found).collect();
-        squall::runner::gallery::Verdict { exhibit, shown: exhibit.show().expect("a scenario"), found }
+        squall::internal::gallery::Verdict { exhibit, shown: exhibit.show().expect("a scenario"), found }
     };
     for (seeds, median) in [
         (&[][..], None),

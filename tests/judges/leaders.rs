@@ -1,8 +1,8 @@
 //! The definition of an effective leader, and the measures of periods without one.
 
 use crate::common::{plan, report};
-use squall::report::{Cause, Election, Judgement, Report, RunVerdict};
-use squall::time::{Duration, Time};
+use squall_core::time::{Duration, Time};
+use squall_judges::report::{Cause, Election, Judgement, Report, RunVerdict};
 
 fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)

@@ -1,9 +1,9 @@
 //! A run in which nothing happens does not pass, unless the scenario expects that.
 
 use crate::common::{plan, report};
-use squall::replica::{Boot, Class, Effects, Replica, Software, Unrecoverable};
-use squall::report::{Report, RunVerdict};
 use squall::testing::Storm;
+use squall_core::replica::{Boot, Class, Effects, Replica, Software, Unrecoverable};
+use squall_judges::report::{Report, RunVerdict};
 
 /// Runs three voters with these additional fields of the scenario.
 fn run(rest: &str) -> Report {

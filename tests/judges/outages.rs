@@ -2,9 +2,9 @@
 //! cause.
 
 use crate::common::{plan, report};
-use squall::ids::NodeId;
-use squall::report::{Cause, Judgement, Report};
-use squall::time::Duration;
+use squall_core::ids::NodeId;
+use squall_core::time::Duration;
+use squall_judges::report::{Cause, Judgement, Report};
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 

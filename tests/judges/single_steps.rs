@@ -1,11 +1,11 @@
 //! The model of single steps, in whole runs.
 
 use crate::common::{plan, report, run, scenarios};
-use squall::check::{Inquiry, Verdict};
-use squall::plan::Plan;
-use squall::replica::Software;
-use squall::report::Judges;
-use squall::trace::{Note, Observer, Record};
+use squall_core::check::{Inquiry, Verdict};
+use squall_core::plan::Plan;
+use squall_core::replica::Software;
+use squall_core::trace::{Note, Observer, Record};
+use squall_judges::report::Judges;
 
 /// The messages of the rules that a run breaks.
 fn violations(plan: &Plan, seed: u64) -> Vec<String> {
@@ -64,7 +64,7 @@ fn first_wrong_step(plan: &Plan) -> Option<String> {
 fn correct_raft_raises_no_doubt() {
     let mut files = scenarios();
     files.retain(|file| file.parent().is_some_and(|folder| folder.ends_with("bugs")));
-    assert_eq!(files.len(), squall::replica::Bug::ALL.len());
+    assert_eq!(files.len(), squall_core::replica::Bug::ALL.len());
 
     for file in &files {
         let mut plan = plan(&std::fs::read_to_string(file).expect("a scenario"));

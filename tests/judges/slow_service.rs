@@ -2,10 +2,10 @@
 
 use crate::common::{plan, records, some_of};
 use crate::fuzzer::innocents::asked_seeds;
-use squall::rng::{Stream, below};
-use squall::runner::extended_report;
-use squall::time::Duration;
-use squall::trace::Body;
+use squall_core::rng::{Stream, below};
+use squall_core::time::Duration;
+use squall_core::trace::Body;
+use squall_fuzzer::runner::extended_report;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -1,13 +1,12 @@
 //! How often intervals and comparisons are right, over figures that real runs have. The seeds are fixed, so
 //! nothing here passes or fails by luck.
-#![expect(deprecated, reason = "it tests `diff`, which is an internal")]
 
 use crate::common;
-use squall::diff::{Difference, Document, Figure, OfRun, Runs};
-use squall::plan::Plan;
-use squall::report::{Metrics, RunVerdict};
-use squall::rng::{Stream, below};
-use squall::statistics::{FEWEST, FEWEST_FOR_MEDIAN, FEWEST_PAIRS, Interval};
+use squall::internal::diff::{Difference, Document, Figure, OfRun, Runs};
+use squall_core::plan::Plan;
+use squall_core::rng::{Stream, below};
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, FEWEST_PAIRS, Interval};
+use squall_judges::report::{Metrics, RunVerdict};
 use std::collections::BTreeMap;
 
 /// Three nodes of which the leader crashes, in a network that loses some frames.

@@ -2,21 +2,25 @@
 
 use crate::common::{plan, some_of};
 use crate::hunt::shipped;
-use squall::fuzz::draw;
-use squall::plan::Plan;
-use squall::runner::{extended_report, idle_candidate};
-use squall::time::Time;
-use squall::world::World;
 use squall_core::host::{NodeView, Power};
+use squall_core::plan::Plan;
+use squall_core::time::Time;
 use squall_core::view::{Node, View};
+use squall_core::world::World;
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner::{extended_report, idle_candidate};
 
 /// The moments of a run at which all nodes are compared.
 const LOOKS: u64 = 40;
 
 /// Returns the number of times that a node was seen down.
 fn compare_throughout(plan: &Plan) -> usize {
-    let mut world =
-        World::new(plan, squall::adapters::of(plan.cluster.implementation), plan.seed, View::new(plan));
+    let mut world = World::new(
+        plan,
+        squall_language::adapters::of(plan.cluster.implementation),
+        plan.seed,
+        View::new(plan),
+    );
     let mut seen_down = 0;
     for look in 1..=LOOKS {
         world.run_until(Time::from_nanos(plan.duration.nanos() / LOOKS * look));

@@ -3,11 +3,11 @@
 
 use crate::common::{path, plan, scenarios, shipped, some_of};
 use crate::hunt;
-use squall::fuzz::draw;
-use squall::plan::{Implementation, Plan};
-use squall::report::{Blame, ExtendedReport, Source};
-use squall::runner::{self, in_order};
-use squall::trace::Setting;
+use squall_core::plan::{Implementation, Plan};
+use squall_core::trace::Setting;
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner::{self, in_order};
+use squall_judges::report::{Blame, ExtendedReport, Source};
 use std::ops::ControlFlow;
 
 const ACCUSATION: &str = "the implementation waited";

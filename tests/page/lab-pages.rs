@@ -5,10 +5,10 @@
 //! page.
 
 use squall::cli::lab::{Arguments, Terminal, Trouble};
-use squall::plan::Implementation;
-use squall::raft::RaftSoftware;
-use squall::report::RunVerdict;
-use squall::{adapters, scenario};
+use squall_core::plan::Implementation;
+use squall_core::raft::RaftSoftware;
+use squall_judges::report::RunVerdict;
+use squall_language::{adapters, scenario};
 use std::process::ExitCode;
 
 const NAME: &str = "your solution";

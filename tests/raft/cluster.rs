@@ -7,16 +7,16 @@
 //! after a wake the next deadline lies in the future. The state machine is the list of all applied entries,
 //! and a snapshot is that list in wire form.
 
-use squall::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
-use squall::raft::RaftSoftware;
-use squall::raft::message::{Message, Outcome};
-use squall::replica::{
+use squall_core::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
+use squall_core::raft::RaftSoftware;
+use squall_core::raft::message::{Message, Outcome};
+use squall_core::replica::{
     Base, Boot, ChangeStep, Changes, Effect, Effects, Entries, Entry, EntryKind, Flow, HardState, Input,
     Members, Membership, Options, ReadRight, Reads, Recovered, Replica, Role, Snapshot, Software, Status,
     Write,
 };
-use squall::rng::Stream;
-use squall::time::{Duration, LocalTime};
+use squall_core::rng::Stream;
+use squall_core::time::{Duration, LocalTime};
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
 use std::num::NonZeroU32;

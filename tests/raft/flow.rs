@@ -2,8 +2,8 @@
 
 use crate::common;
 use common::{report, shipped, some_of};
-use squall::plan::Plan;
-use squall::report::RunVerdict;
+use squall_core::plan::Plan;
+use squall_judges::report::RunVerdict;
 
 fn pair(name: &str) -> [Plan; 2] {
     ["off", "on"].map(|which| shipped(&format!("flow/{name}-{which}")))
@@ -40,8 +40,8 @@ fn what_comes_early_is_worth_keeping() {
 #[test]
 fn what_is_lost_is_found_without_going_back() {
     let lossy = |mut plan: Plan| {
-        plan.network.default.loss = squall::rng::Rate::new(0.05).expect("a rate");
-        plan.network.default.duplicate = squall::rng::Rate::new(0.05).expect("a rate");
+        plan.network.default.loss = squall_core::rng::Rate::new(0.05).expect("a rate");
+        plan.network.default.duplicate = squall_core::rng::Rate::new(0.05).expect("a rate");
         plan
     };
     let [off, on] = pair("reordering").map(lossy);
@@ -59,7 +59,7 @@ fn a_busy_leader_is_counted_and_its_log_stays_short() {
     let [off, on] = pair("back-pressure").map(|plan| report(&plan, 1).counters);
     assert_eq!(off.requests_put_off, 0);
     assert!(on.requests_put_off > 1_000, "{}", on.requests_put_off);
-    let in_vain = |counters: &squall::report::Counters| counters.requests_accepted;
+    let in_vain = |counters: &squall_judges::report::Counters| counters.requests_accepted;
     assert!(in_vain(&off) > in_vain(&on) + 300, "{} and {}", in_vain(&off), in_vain(&on));
 }
 

@@ -1,9 +1,9 @@
 //! Changes of leader: no healthy leader is deposed, no transfer is in vain, and no node leads a term twice.
 
 use crate::common::{plan, report};
-use squall::check::Verdict;
-use squall::plan::Plan;
-use squall::report::{Report, RunVerdict};
+use squall_core::check::Verdict;
+use squall_core::plan::Plan;
+use squall_judges::report::{Report, RunVerdict};
 
 fn reports(plan: &Plan, seeds: u64) -> impl Iterator<Item = (u64, Report)> + '_ {
     (0..seeds).map(|seed| (seed, report(plan, seed)))

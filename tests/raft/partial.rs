@@ -4,13 +4,13 @@
 
 use crate::common;
 use common::{path, run, some_of};
-use squall::ids::{Index, NodeId, Term};
-use squall::plan::{Implementation, Plan};
-use squall::replica::Role;
-use squall::report::{Judgement, Judges, Report};
-use squall::runner::{Options, judge};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Observer, Record};
+use squall_core::ids::{Index, NodeId, Term};
+use squall_core::plan::{Implementation, Plan};
+use squall_core::replica::Role;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Record};
+use squall_fuzzer::runner::{Options, judge};
+use squall_judges::report::{Judgement, Judges, Report};
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 
@@ -130,7 +130,7 @@ fn plan(topology: &str, variant: &str) -> Plan {
 fn plan_for(implementation: Implementation, topology: &str, variant: &str) -> Plan {
     let file = path(&format!("scenarios/partial/{topology}-{variant}.ron"));
     let text = std::fs::read_to_string(&file).expect("a scenario of the table");
-    squall::scenario::read_for(&text, Some(implementation)).expect("a sound scenario").0
+    squall_language::scenario::read_for(&text, Some(implementation)).expect("a sound scenario").0
 }
 
 /// The outcomes that differ from this table. The scenarios' expectations are those of Squall's Raft, and have

@@ -2,11 +2,11 @@
 
 use crate::common;
 use common::{path, run};
-use squall::ids::NodeId;
-use squall::plan::Plan;
-use squall::replica::Role;
-use squall::report::Judges;
-use squall::trace::{Body, Observer, Record};
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::replica::Role;
+use squall_core::trace::{Body, Observer, Record};
+use squall_judges::report::Judges;
 
 /// The leaders of a run, and its verdicts.
 struct Seen {
@@ -38,7 +38,7 @@ fn far_leaders(plan: &Plan, seed: u64) -> u64 {
 fn far_nodes_lead_only_where_no_near_one_is_preferred() {
     let [anyone, near_first] = ["anyone-leads", "near-nodes-first"].map(|name| {
         let text = std::fs::read_to_string(path(&format!("scenarios/priorities/{name}.ron")));
-        squall::scenario::read(&text.expect("a scenario")).expect("a sound scenario").0
+        squall_language::scenario::read(&text.expect("a scenario")).expect("a sound scenario").0
     });
     let led = |plan: &Plan| (0..40).filter(|seed| far_leaders(plan, *seed) > 0).count();
     let (without, with) = (led(&anyone), led(&near_first));

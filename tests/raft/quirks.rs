@@ -2,9 +2,9 @@
 
 use crate::common::{path, plan, run, some_of};
 use crate::hunt::{report, shipped};
-use squall::plan::Action;
-use squall::replica::Quirks;
-use squall::trace::Digest;
+use squall_core::plan::Action;
+use squall_core::replica::Quirks;
+use squall_core::trace::Digest;
 use std::collections::BTreeSet;
 use std::fs;
 
@@ -105,7 +105,7 @@ fn no_quirk_lacks_a_digest() {
 fn random_runs_draw_the_safe_quirks_and_pass() {
     let (profile, mut drawn) = (shipped("quirks"), BTreeSet::new());
     for seed in 0..200 {
-        let plan = squall::fuzz::draw(&profile, seed);
+        let plan = squall_fuzzer::fuzz::draw(&profile, seed);
         if some_of(0..200).contains(&seed) {
             assert_eq!(report(&plan).reason(), None, "seed {seed}");
         }
@@ -127,6 +127,7 @@ fn random_runs_draw_the_safe_quirks_and_pass() {
 fn a_profile_may_not_configure_timers() {
     let text = fs::read_to_string(path("scenarios/profiles/quirks.ron")).expect("the profile");
     let text = text.replace("max_learners: 1", r#"max_learners: 1, candidate_timeout: ("1h", "2h")"#);
-    let errors = squall::scenario::read_profile(&text).expect_err("no profile").render("test", &text, false);
+    let errors =
+        squall_language::scenario::read_profile(&text).expect_err("no profile").render("test", &text, false);
     assert!(errors.contains("can't tell how soon a cluster has to recover"), "{errors}");
 }

@@ -2,11 +2,11 @@
 
 use crate::common;
 use common::{plan, records, report, shipped};
-use squall::check::{Check, Verdict};
-use squall::property::Property;
-use squall::replica::ReadBy;
-use squall::report::{Report, RunVerdict};
-use squall::trace::Body;
+use squall_core::check::{Check, Verdict};
+use squall_core::property::Property;
+use squall_core::replica::ReadBy;
+use squall_core::trace::Body;
+use squall_judges::report::{Report, RunVerdict};
 
 fn are_current(report: &Report) -> bool {
     let is_it = |check: &&Check| check.name == Property::Linearizability.name();

@@ -3,11 +3,11 @@
 
 use crate::common;
 use common::{plan, records, report, shipped, some_of};
-use squall::check::{Check, Verdict};
-use squall::ids::{CommandId, SessionId};
-use squall::property::Property;
-use squall::report::{Report, RunVerdict};
-use squall::trace::{Body, Outcome as Returned, Record};
+use squall_core::check::{Check, Verdict};
+use squall_core::ids::{CommandId, SessionId};
+use squall_core::property::Property;
+use squall_core::trace::{Body, Outcome as Returned, Record};
+use squall_judges::report::{Report, RunVerdict};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn exactly_once(report: &Report) -> &Verdict {

@@ -2,18 +2,18 @@
 
 use crate::common::some_of;
 use crate::hunt::report;
-use squall::check::{Property, Verdict};
-use squall::ids::NodeId;
-use squall::plan::{Action, Edge, End, Fault, Integrity, Plan, Sessions, Shape, Start, Target};
-use squall::replica::Bug;
-use squall::report::RunVerdict;
-use squall::rng::{Rate, Stream, below};
-use squall::time::{Duration, Time};
+use squall_core::check::{Property, Verdict};
+use squall_core::ids::NodeId;
+use squall_core::plan::{Action, Edge, End, Fault, Integrity, Plan, Sessions, Shape, Start, Target};
+use squall_core::replica::Bug;
+use squall_core::rng::{Rate, Stream, below};
+use squall_core::time::{Duration, Time};
+use squall_judges::report::RunVerdict;
 
 /// A loaded cluster with twenty faults at random; a disk is wiped now and then.
 fn storm(voters: u32, seed: u64) -> Plan {
     let (mut plan, _) =
-        squall::scenario::read(include_str!("../../scenarios/steady-load.ron")).expect("a scenario");
+        squall_language::scenario::read(include_str!("../../scenarios/steady-load.ron")).expect("a scenario");
     plan.name = format!("storm over {voters}");
     plan.seed = seed;
     plan.duration = Duration::from_secs(15);
@@ -93,7 +93,7 @@ fn answers_before_the_flush_are_always_noticed() {
     for seed in some_of(0..25) {
         let mut plan = storm(5, seed);
         plan.cluster.raft.bug = Some(Bug::AckBeforeFlush);
-        let report = squall::runner::report(&plan);
+        let report = squall_fuzzer::runner::report(&plan);
         assert_eq!(report.verdict, RunVerdict::Safety, "seed {seed}");
         assert!(report.evidence.is_some_and(|evidence| evidence.chain.len() > 1), "seed {seed}");
     }

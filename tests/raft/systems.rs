@@ -2,12 +2,12 @@
 //! measured figures.
 
 use crate::common::{plan, records, report, some_of};
-use squall::plan::{Action, Arrival, Plan};
-use squall::replica::{ChangeStep, NoChange, Role};
-use squall::report::RunVerdict;
-use squall::scenario::write;
-use squall::time::Duration;
-use squall::trace::{Body, Outcome, Record};
+use squall_core::plan::{Action, Arrival, Plan};
+use squall_core::replica::{ChangeStep, NoChange, Role};
+use squall_core::time::Duration;
+use squall_core::trace::{Body, Outcome, Record};
+use squall_judges::report::RunVerdict;
+use squall_language::scenario::write;
 
 const SYSTEMS: [&str; 6] = ["Etcd", "Pd", "Consul", "Nomad", "Vault", "Tikv"];
 
@@ -194,10 +194,10 @@ fn every_system_is_safe_in_a_storm_and_recovers() {
 #[test]
 fn a_library_runs_without_the_settings_that_it_lacks() {
     let text = r#"(format: 1, name: "test", duration: "60s", cluster: (like: Tikv, voters: 3, implementation: RaftRs, raft: (max_learners: 2)))"#;
-    let (plan, warnings) = squall::scenario::read(text).expect("a scenario");
+    let (plan, warnings) = squall_language::scenario::read(text).expect("a scenario");
     let warnings: Vec<String> = warnings.iter().map(ToString::to_string).collect();
     assert!(matches!(&warnings[..], [only] if only.contains("runs without `max_learners`")), "{warnings:?}");
-    assert_eq!(squall::scenario::read(&write(&plan)), Ok((plan.clone(), Vec::new())));
+    assert_eq!(squall_language::scenario::read(&write(&plan)), Ok((plan.clone(), Vec::new())));
     assert_eq!(report(&plan, 0).verdict, RunVerdict::Pass);
 }
 

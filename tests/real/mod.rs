@@ -7,10 +7,10 @@ mod picture;
 mod tcp;
 
 use crate::common::{path, plan, run};
-use squall::plan::Plan;
-use squall::replica::Role;
-use squall::time::Time;
-use squall::trace::{Body, Observer, Outcome, Record};
+use squall_core::plan::Plan;
+use squall_core::replica::Role;
+use squall_core::time::Time;
+use squall_core::trace::{Body, Observer, Outcome, Record};
 use std::fs;
 use std::process::Command;
 use std::sync::Mutex;
@@ -116,7 +116,7 @@ impl Trial {
         }
         let mut plan = plan(&text);
         // Elections after a cut can take long.
-        plan.duration = plan.duration.saturating_add(squall::time::Duration::from_secs(10));
+        plan.duration = plan.duration.saturating_add(squall_core::time::Duration::from_secs(10));
         plan
     }
 

@@ -2,9 +2,9 @@
 
 use super::{Figure, SEEDS, holds_table, percentile, real_samples, sorted};
 use crate::common::{generated, plan, run};
-use squall::ids::ClientId;
-use squall::plan::Plan;
-use squall::trace::{Body, Observer, Outcome, Record};
+use squall_core::ids::ClientId;
+use squall_core::plan::Plan;
+use squall_core::trace::{Body, Observer, Outcome, Record};
 
 /// Trials of `tests/real/measure`. Each has a share of packets in percent, or the length of a cut in seconds.
 const TRIALS: [(&str, &str, u32); 12] = [
@@ -42,7 +42,7 @@ fn cluster(system: &str, action: &str, seconds: u32) -> Plan {
 struct Rejoin {
     victim: ClientId,
     records: Vec<Record>,
-    healed: Option<squall::time::Time>,
+    healed: Option<squall_core::time::Time>,
     seconds: Option<f64>,
 }
 

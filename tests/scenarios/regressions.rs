@@ -7,11 +7,11 @@ use crate::common;
 use crate::hunt;
 use common::path;
 use hunt::{is_of_liveness, report};
-use squall::fuzz::Failure;
-use squall::plan::Plan;
-use squall::report::RunVerdict;
-use squall::runner::gallery::{Exhibit, GALLERY};
-use squall::scenario::read;
+use squall::internal::gallery::{Exhibit, GALLERY};
+use squall_core::plan::Plan;
+use squall_fuzzer::fuzz::Failure;
+use squall_judges::report::RunVerdict;
+use squall_language::scenario::read;
 use std::path::PathBuf;
 
 fn file(name: &str) -> PathBuf {

@@ -4,13 +4,15 @@
 use crate::common;
 use crate::hunt::report;
 use common::{path, scenarios};
-use squall::ids::NodeId;
-use squall::plan::{Action, End, Event, Expectation, Fault, Integrity, Jitter, Plan, Shape, Start, Target};
-use squall::replica::ReadBy;
-use squall::report::{FaultSpan, RunVerdict};
-use squall::scenario::{read, write};
-use squall::time::{Duration, Time};
-use squall::trace::FaultSource;
+use squall_core::ids::NodeId;
+use squall_core::plan::{
+    Action, End, Event, Expectation, Fault, Integrity, Jitter, Plan, Shape, Start, Target,
+};
+use squall_core::replica::ReadBy;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::FaultSource;
+use squall_judges::report::{FaultSpan, RunVerdict};
+use squall_language::scenario::{read, write};
 use std::fmt::Write;
 use std::path::Path;
 
@@ -34,7 +36,7 @@ fn held(plan: &Plan) -> Vec<bool> {
     report(plan)
         .expectations
         .iter()
-        .map(|expected| expected.verdict == squall::report::Judgement::Held)
+        .map(|expected| expected.verdict == squall_judges::report::Judgement::Held)
         .collect()
 }
 
@@ -98,7 +100,7 @@ fn calm(plan: &mut Plan) {
     plan.storms.clear();
     plan.cluster.raft.bug = None;
     (plan.network.default.loss, plan.network.default.duplicate) = Default::default();
-    plan.cluster.logs = squall::plan::Logs::Same;
+    plan.cluster.logs = squall_core::plan::Logs::Same;
 }
 
 /// Links are whole; the rest of the faults stays.
@@ -145,7 +147,7 @@ fn hunted(plan: &mut Plan) {
 
 /// Frames take half a second.
 fn slow(plan: &mut Plan) {
-    plan.network.default.latency = squall::rng::Distribution::Constant(Duration::from_millis(500));
+    plan.network.default.latency = squall_core::rng::Distribution::Constant(Duration::from_millis(500));
 }
 
 /// Reads are answered in another way.

@@ -1,7 +1,7 @@
 //! Sites stand for links, groups of clients and targets.
 
 use crate::common::{plan, report};
-use squall::scenario::{read, write};
+use squall_language::scenario::{read, write};
 
 const SITES: &str = r#"sites: [(name: "east", nodes: [1, 2], clients: 2), (name: "west", nodes: [3])],
     between: [(sites: ("west", "east"), latency: Constant("35ms"))]"#;

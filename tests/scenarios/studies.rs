@@ -6,12 +6,12 @@
 
 use crate::common;
 use common::{path, some_of};
-use squall::plan::{Cell, Measure, Study};
-use squall::report::{Judges, RunVerdict};
-use squall::runner::trial;
-use squall::scenario::{Warning, read_profile, read_study};
-use squall::statistics::{Interval, Z_9999};
-use squall::study::{CellResult, Results, Samples, csv, json, key, markdown, quantities};
+use squall::internal::study::{CellResult, Results, Samples, csv, json, key, markdown, quantities};
+use squall_core::plan::{Cell, Measure, Study};
+use squall_core::statistics::{Interval, Z_9999};
+use squall_fuzzer::runner::trial;
+use squall_judges::report::{Judges, RunVerdict};
+use squall_language::scenario::{Warning, read_profile, read_study};
 
 /// The width of the range of timeouts in the studies by formula, in nanoseconds.
 const WIDTH: f64 = 300e6;
@@ -190,7 +190,7 @@ fn equal_timeouts_elect_nobody_for_long() {
     let study = study("lan-crash");
     let mut equal = study.cells[0].clone();
     assert_eq!(equal.values, ["150-150 ms"]);
-    equal.plan.duration = squall::time::Duration::from_secs(11);
+    equal.plan.duration = squall_core::time::Duration::from_secs(11);
     let total = &samples(&equal, 50).columns[0];
     let ended = total.iter().flatten().count();
     assert!(ended < 25, "{ended} of 50");
@@ -239,9 +239,9 @@ fn eager_votes_are_safe() {
     let (profile, _) = read_profile(&text).expect("a profile");
     let mut elections = 0;
     for seed in some_of(0..150) {
-        let mut plan = squall::fuzz::draw(&profile, seed);
+        let mut plan = squall_fuzzer::fuzz::draw(&profile, seed);
         plan.cluster.raft.eager_votes = true;
-        let report = squall::runner::report(&plan);
+        let report = squall_fuzzer::runner::report(&plan);
         assert!(
             !matches!(report.verdict, RunVerdict::Safety | RunVerdict::Panicked),
             "seed {seed}: {:?} {:?}",
@@ -279,7 +279,8 @@ fn all_forms_show_the_same() {
     let results = Results::new(&study, cells.iter().map(|(cell, samples)| (*cell, samples)));
     assert!(!results.are_complete());
     let document: serde_json::Value =
-        serde_json::from_str(&json(&results, Some(&squall::report::Host { wall_ns: 7 }))).expect("JSON");
+        serde_json::from_str(&json(&results, Some(&squall_judges::report::Host { wall_ns: 7 })))
+            .expect("JSON");
     let total = &document["study"]["cells"][1]["figures"][0];
     assert_eq!(
         (&total["name"], &total["kind"], &document["host"]["wall_ns"]),
@@ -298,7 +299,7 @@ fn kept_samples_are_known_again() {
     let mut study = study("wan-elections");
     study.trials = 3;
     let (one, other) = (&study.cells[0], &study.cells[1]);
-    let key_of = |cell: &Cell| key(&study, cell, &squall::scenario::write(&cell.plan));
+    let key_of = |cell: &Cell| key(&study, cell, &squall_language::scenario::write(&cell.plan));
     let mut kept = Samples::new(key_of(one), one);
     (0..3).for_each(|seed| kept.add(trial(one, seed).expect("no panic")));
     let text = kept.written();
@@ -317,8 +318,8 @@ fn a_trial_agrees_with_the_report_of_its_run() {
         let mut plan = cell.plan.clone();
         plan.seed = seed;
         let mut judges = Judges::new(&plan);
-        let options = squall::runner::Options::default();
-        let end = squall::runner::watch(&plan, seed, &mut judges, &options).expect("no panic");
+        let options = squall_fuzzer::runner::Options::default();
+        let end = squall_fuzzer::runner::watch(&plan, seed, &mut judges, &options).expect("no panic");
         let span = judges.metrics().elections(end.time).into_iter().nth(1).expect("the span after the crash");
         let [detect, elect, announce] =
             [span.detect, span.elect, span.announce].map(|it| it.expect("it ended").nanos());

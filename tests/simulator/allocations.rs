@@ -5,11 +5,11 @@
 mod common;
 
 use common::{plan, some_of};
-use squall::raft::RaftSoftware;
-use squall::rng::Stream;
-use squall::rpc::{Integrity, frame, store};
-use squall::time::{Duration, Time};
-use squall::world::World;
+use squall_core::raft::RaftSoftware;
+use squall_core::rng::Stream;
+use squall_core::rpc::{Integrity, frame, store};
+use squall_core::time::{Duration, Time};
+use squall_core::world::World;
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 use std::alloc::System;
 
@@ -18,8 +18,8 @@ static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
 struct Count<F>(F);
 
-impl<F: FnMut(&squall::trace::Record)> squall::trace::Observer for Count<F> {
-    fn observe(&mut self, record: &squall::trace::Record) {
+impl<F: FnMut(&squall_core::trace::Record)> squall_core::trace::Observer for Count<F> {
+    fn observe(&mut self, record: &squall_core::trace::Record) {
         (self.0)(record);
     }
 }
@@ -30,7 +30,7 @@ fn garbage(seed: u64, length: usize) -> Vec<u8> {
 }
 
 fn frames_and_messages_of_garbage_allocate_nothing() {
-    use squall::replica::Software;
+    use squall_core::replica::Software;
     let bytes: Vec<Vec<u8>> = (0..10_000).map(|seed| garbage(seed, seed as usize % 300)).collect();
     let levels = [Integrity::Unchecked, Integrity::Crc32c, Integrity::keyed("storm")];
     let region = Region::new(ALLOCATOR);
@@ -66,7 +66,7 @@ fn a_million_frames_of_garbage_allocate_nothing() {
 
 /// The decoder reads only the bytes received, whatever length a message claims.
 fn to_examine_garbage_takes_little() {
-    use squall::replica::{Software, Status};
+    use squall_core::replica::{Software, Status};
     let (mut calls, status) = (0, Status::default());
     let region = Region::new(ALLOCATOR);
     for seed in 0..5_000 {
@@ -85,19 +85,19 @@ fn a_scenario_of_garbage_allocates_little() {
         let bytes = garbage(seed, 4_000);
         let text = String::from_utf8_lossy(&bytes);
         let region = Region::new(ALLOCATOR);
-        let _ = squall::scenario::read(&text);
+        let _ = squall_language::scenario::read(&text);
         let allocated = region.change().bytes_allocated;
         assert!(allocated < 1 << 20, "{allocated} bytes for a text of {}", text.len());
     }
     let many = r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 1000000000))"#;
     let region = Region::new(ALLOCATOR);
-    assert!(squall::scenario::read(many).is_err());
+    assert!(squall_language::scenario::read(many).is_err());
     assert!(region.change().bytes_allocated < 1 << 16);
 }
 
 fn an_idle_cluster_in_steady_state_allocates_nothing() {
     let plan = plan(r#"(format: 1, name: "idle", duration: "60s", cluster: (voters: 5))"#);
-    let mut judges = squall::report::Judges::new(&plan);
+    let mut judges = squall_judges::report::Judges::new(&plan);
     let mut world = World::new(&plan, &RaftSoftware, 1, &mut judges);
     world.run_until(Time::ZERO + Duration::from_secs(20));
     let region = Region::new(ALLOCATOR);
@@ -112,8 +112,8 @@ fn a_loaded_cluster_allocates_only_for_its_logs() {
             clients: (count: 4, arrival: OpenLoop(rate: 200.0)))"#,
     );
     let mut messages = 0_u64;
-    let mut count = |record: &squall::trace::Record| {
-        messages += u64::from(matches!(record.body, squall::trace::Body::Delivered { .. }));
+    let mut count = |record: &squall_core::trace::Record| {
+        messages += u64::from(matches!(record.body, squall_core::trace::Body::Delivered { .. }));
     };
     let mut world = World::new(&plan, &RaftSoftware, 1, Count(&mut count));
     world.run_until(Time::ZERO + Duration::from_secs(20));
@@ -128,7 +128,7 @@ fn a_loaded_cluster_allocates_only_for_its_logs() {
 /// Hosts receive a million forged frames, many of them garbage or oversized. Only the frames themselves are
 /// allocated, and none is kept. The lengths that they claim are never trusted.
 fn a_million_forged_frames_through_hosts_allocate_next_to_nothing() {
-    use squall::trace::Body;
+    use squall_core::trace::Body;
     // Each second has 50,000 frames.
     let seconds = some_of(0..21).end;
     let plan = plan(&format!(
@@ -138,7 +138,7 @@ fn a_million_forged_frames_through_hosts_allocate_next_to_nothing() {
     ));
     let (mut forged, mut rejected, mut bytes_forged) = (0_u64, 0_u64, 0);
     let (region, mut change) = (Region::new(ALLOCATOR), None);
-    let count = |record: &squall::trace::Record| match record.body {
+    let count = |record: &squall_core::trace::Record| match record.body {
         Body::Forged { bytes, .. } => {
             forged += 1;
             bytes_forged += bytes as usize;

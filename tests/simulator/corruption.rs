@@ -2,13 +2,13 @@
 
 use crate::common;
 use common::{plan, records, report, run};
-use squall::check::Verdict;
-use squall::fuzz::Resolver;
-use squall::ids::NodeId;
-use squall::plan::{Action, Integrity, Plan};
-use squall::report::RunVerdict;
-use squall::runner::{Options, watch};
-use squall::trace::{Body, FORWARDED_REPLY, Record};
+use squall_core::check::Verdict;
+use squall_core::ids::NodeId;
+use squall_core::plan::{Action, Integrity, Plan};
+use squall_core::trace::{Body, FORWARDED_REPLY, Record};
+use squall_fuzzer::fuzz::Resolver;
+use squall_fuzzer::runner::{Options, watch};
+use squall_judges::report::RunVerdict;
 
 /// A cluster under load, with this integrity and these faults.
 fn troubled(integrity: &str, faults: &str) -> Plan {
@@ -188,8 +188,8 @@ fn a_run_written_down_as_a_script_is_the_same_run() {
         let mut resolver = Resolver::default();
         let end = watch(&stormy, seed, &mut resolver, &Options::default()).expect("no panic");
         let script = resolver.script(&stormy, seed);
-        let text = squall::scenario::write(&script);
-        let (read, _) = squall::scenario::read(&text).expect("a script is a scenario");
+        let text = squall_language::scenario::write(&script);
+        let (read, _) = squall_language::scenario::read(&text).expect("a script is a scenario");
         assert_eq!(read, script);
         assert!(script.faults.iter().any(|fault| matches!(fault.action, Action::Forge { .. })));
         assert_eq!(run(&read, seed, &mut ()).digest, end.digest, "seed {seed}");
@@ -197,7 +197,7 @@ fn a_run_written_down_as_a_script_is_the_same_run() {
 }
 
 /// The records that are not about faults.
-fn without_faults(records: Vec<Record>) -> Vec<(u64, squall::ids::Address, Body)> {
+fn without_faults(records: Vec<Record>) -> Vec<(u64, squall_core::ids::Address, Body)> {
     let told = |record: &Record| {
         !matches!(
             record.body,

@@ -2,12 +2,12 @@
 
 use crate::common;
 use common::{path, plan, records, report, some_of};
-use squall::ids::{Address, NodeId};
-use squall::plan::Plan;
-use squall::report::RunVerdict;
-use squall::scenario::read;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Loss, Record};
+use squall_core::ids::{Address, NodeId};
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Loss, Record};
+use squall_judges::report::RunVerdict;
+use squall_language::scenario::read;
 
 fn shipped(name: &str) -> Plan {
     let text = std::fs::read_to_string(path(&format!("scenarios/overload/{name}.ron"))).expect("a scenario");

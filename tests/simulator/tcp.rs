@@ -1,13 +1,13 @@
 //! Messages over TCP, and processes that are stuck.
 
 use crate::common::{plan, records, report};
-use squall::ids::{NodeId, RecordId};
-use squall::plan::Plan;
-use squall::raft::RaftSoftware;
-use squall::replica::Software;
-use squall::report::RunVerdict;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Loss, Outcome, Record};
+use squall_core::ids::{NodeId, RecordId};
+use squall_core::plan::Plan;
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::Software;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Loss, Outcome, Record};
+use squall_judges::report::RunVerdict;
 use std::collections::BTreeMap;
 
 const LOAD: &str = r#"count: 4, arrival: OpenLoop(rate: 50), timeout: "1s""#;
@@ -175,7 +175,9 @@ fn a_connection_holds_only_so_much_for_a_paused_process() {
 fn only_a_proxy_lets_corruption_reach_the_validation() {
     let rejected = |transport| {
         let plan = etcd(transport, "Corrupt(links: Leader, rate: 0.1, kind: BitFlip(1, 3))", "");
-        count(&plan, |body| matches!(body, Body::Rejected { why: squall::trace::Rejection::Checksum, .. }))
+        count(&plan, |body| {
+            matches!(body, Body::Rejected { why: squall_core::trace::Rejection::Checksum, .. })
+        })
     };
     assert_eq!(rejected("Tcp"), 0);
     assert!(rejected("ProxiedTcp") > 100);
@@ -187,7 +189,7 @@ fn a_real_system_that_loses_messages_gets_a_warning_unless_its_transport_is_chos
         let text = format!(
             r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, {cluster}), network: ({network}))"#
         );
-        format!("{:?}", squall::scenario::read(&text).expect("a scenario").1).contains("uses TCP")
+        format!("{:?}", squall_language::scenario::read(&text).expect("a scenario").1).contains("uses TCP")
     };
     assert!(warns("like: Etcd", "default: (loss: 0.1)"));
     assert!(!warns("like: Etcd", "transport: Datagrams, default: (loss: 0.1)"));

@@ -3,12 +3,13 @@
 use crate::common;
 use common::{loaded, path, plan};
 use serde_json::Value;
-use squall::plan::Plan;
-use squall::trace::{Body, ChromeTrace, Format, Record, ShiViz, TraceWriter};
+use squall_core::plan::Plan;
+use squall_core::trace::{Body, Record};
+use squall_traces::{ChromeTrace, Format, ShiViz, TraceWriter};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn kind_name(kind: u8) -> &'static str {
-    squall::runner::kind_name(kind)
+    squall_fuzzer::runner::kind_name(kind)
 }
 
 /// Plans with every kind of fault, on links that lose and duplicate frames.

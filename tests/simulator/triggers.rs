@@ -1,12 +1,12 @@
 //! Faults and storms that wait for what nodes do.
 
 use crate::common::{plan, records, run};
-use squall::fuzz::Resolver;
-use squall::ids::{Epoch, NodeId};
-use squall::plan::Plan;
-use squall::replica::{ChangeStep, Refusal, Role, TransferStep};
-use squall::time::{Duration, Time};
-use squall::trace::{ActionKind, Body, Record};
+use squall_core::ids::{Epoch, NodeId};
+use squall_core::plan::Plan;
+use squall_core::replica::{ChangeStep, Refusal, Role, TransferStep};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Body, Record};
+use squall_fuzzer::fuzz::Resolver;
 
 /// A fault that changes nothing.
 const MARK: &str = r#"do: Step(nodes: EventNode, ahead: "1s")"#;
@@ -105,7 +105,7 @@ fn triggers_are_written_back_and_resolve_to_a_script_of_the_same_run() {
         r#"(every: Constant("2s"), for: Constant("1ms"), do: Mute(Random)),
            (on: Sent(Entries), after: Uniform("0ms", "5ms"), every: Constant("1s"), for: Constant("400ms"), do: Clog(cut: ["event_peer>event_node"]))"#,
     );
-    assert_eq!(plan(&squall::scenario::write(&stormy)), stormy);
+    assert_eq!(plan(&squall_language::scenario::write(&stormy)), stormy);
     let mut resolver = Resolver::default();
     let digest = run(&stormy, 1, &mut resolver).digest;
     let script = resolver.script(&stormy, 1);

@@ -2,11 +2,11 @@
 
 use crate::common;
 use common::{loaded, plan, records};
-use squall::ids::{Address, NodeId};
-use squall::replica::Role;
-use squall::runner::{Options, Progress, watch};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Loss, Outcome, Record};
+use squall_core::ids::{Address, NodeId};
+use squall_core::replica::Role;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Loss, Outcome, Record};
+use squall_fuzzer::runner::{Options, Progress, watch};
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -276,7 +276,7 @@ fn what_waited_for_a_change_can_be_scripted() {
     let waiting = scenario("when: Changed(2), after: \"10ms\"");
     let all = records(&waiting, 1);
     let done = |record: &&Record| {
-        matches!(record.body, Body::Change { step: squall::replica::ChangeStep::Done, .. })
+        matches!(record.body, Body::Change { step: squall_core::replica::ChangeStep::Done, .. })
     };
     let done: Vec<Time> = all.iter().filter(done).map(|record| record.time).collect();
     let starts = all.iter().filter(|record| matches!(record.body, Body::FaultStarted { .. }));
@@ -297,7 +297,7 @@ fn duplicated_acknowledgements_do_not_multiply() {
         clients: (count: 4, arrival: OpenLoop(rate: 600.0), value_bytes: 131),
         faults: [(at: "1s", for: "500ms", do: Pause(Leader))])"#;
     struct Sent(u64);
-    impl squall::trace::Observer for Sent {
+    impl squall_core::trace::Observer for Sent {
         fn observe(&mut self, record: &Record) {
             self.0 += u64::from(matches!(record.body, Body::Sent { .. }));
         }
@@ -305,7 +305,8 @@ fn duplicated_acknowledgements_do_not_multiply() {
     let plan = plan(text);
     for seed in 0..5 {
         let mut sent = Sent(0);
-        let mut world = squall::world::World::new(&plan, &squall::raft::RaftSoftware, seed, &mut sent);
+        let mut world =
+            squall_core::world::World::new(&plan, &squall_core::raft::RaftSoftware, seed, &mut sent);
         world.run_until(Time::ZERO + plan.duration);
         drop(world);
         // About 20,000; with the flood 45,000 and more, without bound where it goes on.
@@ -322,13 +323,13 @@ fn requests_below_a_snapshot_are_answered_as_unknown() {
         clients: (count: 3, arrival: OpenLoop(rate: 100.0), mix: (put: 1.0), timeout: "5s"),
         faults: [(at: "1s", for: "2s", do: Partition(groups: [[Node(1)], [Node(2), Node(3)]]))])"#;
     struct Kept(Vec<Record>);
-    impl squall::trace::Observer for Kept {
+    impl squall_core::trace::Observer for Kept {
         fn observe(&mut self, record: &Record) {
             self.0.push(*record);
         }
     }
     let (plan, mut kept) = (plan(text), Kept(Vec::new()));
-    let mut world = squall::world::World::new(&plan, &squall::raft::RaftSoftware, 1, &mut kept);
+    let mut world = squall_core::world::World::new(&plan, &squall_core::raft::RaftSoftware, 1, &mut kept);
     // The clients know of no other leader; so somebody else has to ask the new one.
     for millis in 2_000..2_800 {
         world.run_until(Time::ZERO + Duration::from_millis(millis));

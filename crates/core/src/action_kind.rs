@@ -19,7 +19,6 @@ enum Course {
 }
 
 /// The part of a cluster that a fault hinders directly.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Hindered {
@@ -50,7 +49,6 @@ pub enum Hindered {
 }
 
 /// The state in which a fault leaves the data of its nodes, even after it has ended.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DataLeft {
@@ -92,37 +90,31 @@ impl ActionKind {
     }
 
     /// Whether its nodes may have lost or damaged data after it has ended.
-    #[doc(hidden)]
     pub const fn leaves_damage(self) -> bool {
         !matches!(self.leaves(), DataLeft::Intact)
     }
 
     /// Whether it destroys disks, so that its nodes may never vote again.
-    #[doc(hidden)]
     pub const fn takes_disks(self) -> bool {
         matches!(self.leaves(), DataLeft::LostDisk)
     }
 
     /// Whether it is an operator's planned work on a healthy node.
-    #[doc(hidden)]
     pub const fn is_planned(self) -> bool {
         matches!(self.occasion(), Occasion::Planned)
     }
 
     /// Whether it may end a process. A full disk does so at the next write, and forced voters restart.
-    #[doc(hidden)]
     pub const fn ends_processes(self) -> bool {
         self.takes_down() || matches!(self, Self::DiskFull | Self::ForceVoters)
     }
 
     /// Whether its nodes keep running, but refuse the commands of clients.
-    #[doc(hidden)]
     pub const fn refuses_commands(self) -> bool {
         matches!(self.hinders(), Hindered::Commands) || matches!(self, Self::WriteErrors)
     }
 
     /// Whether it makes messages with contents that no node or client has sent.
-    #[doc(hidden)]
     pub const fn falsifies_messages(self) -> bool {
         matches!(self, Self::Corrupt | Self::Forge)
     }
@@ -162,7 +154,6 @@ macro_rules! kinds {
             }
 
             /// The part of the cluster that it hinders directly.
-            #[doc(hidden)]
             pub const fn hinders(self) -> Hindered {
                 match self {
                     $(Self::$kind => Hindered::$hinders,)*
@@ -170,7 +161,6 @@ macro_rules! kinds {
             }
 
             /// The state in which it leaves the data of its nodes.
-            #[doc(hidden)]
             pub const fn leaves(self) -> DataLeft {
                 match self {
                     $(Self::$kind => DataLeft::$leaves,)*

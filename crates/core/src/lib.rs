@@ -16,37 +16,26 @@ macro_rules! listed {
 
 mod action_kind;
 pub mod check;
-#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod client;
-#[doc(hidden)]
 pub mod collections;
-#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod cpu;
-#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod disk;
 pub mod history;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod host;
 pub mod ids;
-#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod net;
 pub mod plan;
 pub mod property;
-#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod queue;
 pub mod raft;
 pub mod replica;
 pub mod rng;
 pub mod rpc;
 pub mod statistics;
-#[doc(hidden)]
 pub mod text;
 pub mod time;
 pub mod trace;
 #[cfg(test)]
 mod undetected;
-#[doc(hidden)]
 pub mod view;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod world;

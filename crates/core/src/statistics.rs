@@ -271,20 +271,17 @@ pub fn mean(samples: &[u64]) -> Option<f64> {
 
 /// The rank of the percentile `part / whole` among `count` samples, from 1 for the lowest: that of the least
 /// sample which this share of all does not exceed. Every percentile and median is the sample of this rank.
-#[doc(hidden)]
 pub fn nearest_rank(count: u64, part: u64, whole: u64) -> u64 {
     let rank = (u128::from(count) * u128::from(part)).div_ceil(u128::from(whole));
     u64::try_from(rank).unwrap_or(u64::MAX).max(1)
 }
 
 /// A percentile of sorted samples, given in tenths of a percent; `None` without samples.
-#[doc(hidden)]
 pub fn percentile<T: Copy>(sorted: &[T], tenths: u64) -> Option<T> {
     sorted.get(nearest_rank(sorted.len() as u64, tenths, 1_000) as usize - 1).copied()
 }
 
 /// The median of sorted samples; `None` without samples.
-#[doc(hidden)]
 pub fn median<T: Copy>(sorted: &[T]) -> Option<T> {
     percentile(sorted, 500)
 }

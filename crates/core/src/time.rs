@@ -79,7 +79,6 @@ pub enum DurationError {
 
 impl DurationError {
     /// What is wrong, without advice.
-    #[doc(hidden)]
     pub fn problem(&self) -> &str {
         match self {
             Self::Syntax(word) => word,
@@ -91,7 +90,6 @@ impl DurationError {
     }
 
     /// What to write instead, with `joint` before any examples; none if the problem says it all.
-    #[doc(hidden)]
     pub fn advice(&self, joint: &str) -> Option<String> {
         match self {
             Self::Syntax(_) | Self::Negative => {

@@ -7,7 +7,7 @@ mod demands;
 mod draw;
 mod duties;
 mod explain;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "the names of its fields say enough")]
 pub mod failure_modes;
 pub mod fuzz;
 mod learn;

@@ -2,23 +2,18 @@
 
 pub use crate::explain::idle_candidate::{IdleCandidate, idle_candidate};
 pub use crate::explain::likelihood::{Jump, Likelihood};
-#[doc(hidden)]
 pub use crate::explain::proof::Relief;
 pub use crate::explain::proof::{Harm, Proof, Proven, Prover};
-#[doc(hidden)]
 pub use crate::explain::run_cost::{cost_of_run, weighted_events};
-#[doc(hidden)]
 pub use crate::explain::violation_chain::mistake_of;
 pub use crate::explain::violation_chain::{
     BrokenRule, BrokenRules, Decisive, broken_rules, chain_to_panic, decisive_record,
 };
 pub use crate::explain::without_obstacle::{Tried, remedy, without_cause};
-#[doc(hidden)]
 pub use crate::run::abandon::abandoning_when;
 pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
 pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
-#[doc(hidden)]
 pub use crate::run::impossible_effects::on_impossible_effect;
 pub use crate::run::judged::{JudgedRun, Run, extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
@@ -28,17 +23,12 @@ pub use crate::run::pool::in_order;
 pub use crate::run::progress::Progress;
 pub use crate::run::repeat::{is_repeated, repeat};
 pub use crate::run::shrink_attempts::attempts_like;
-#[doc(hidden)]
 pub use crate::run::shrunk;
 pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, open_text, read_text};
-#[doc(hidden)]
 pub use crate::run::text_files::{MARK, error, open, read_limited};
 pub use crate::run::trial::trial;
-#[doc(hidden)]
 pub use crate::run::trial::{judged_trial, watched_trial};
-#[doc(hidden)]
 pub use crate::run::unjudged::Unjudged;
 pub use crate::run::unreachable_coverage::out_of_reach;
-#[doc(hidden)]
 pub use squall_language::adapters::Own;
 pub use squall_language::adapters::SharedSoftware;

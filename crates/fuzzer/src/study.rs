@@ -77,7 +77,6 @@ impl Watch {
     }
 
     /// The threshold for late operations that suits this trial; none unless it measures availability.
-    #[doc(hidden)]
     pub fn own_threshold(&self, end: Time) -> Option<Duration> {
         let Measurement::Availability { metrics, .. } = &self.measurement else { return None };
         Some(metrics.account(end).own_threshold())

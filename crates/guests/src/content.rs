@@ -3,8 +3,8 @@
 //! The content follows the sender's term and the flag for a vote. It is a byte for its kind, and four numbers
 //! of eight bytes, the lowest first. `go/content.go` writes it.
 
-use squall::ids::{Index, Term};
-use squall::replica::Content;
+use squall_core::ids::{Index, Term};
+use squall_core::replica::Content;
 
 /// The length of a content, in bytes.
 pub(super) const LENGTH: usize = 1 + 4 * 8;

@@ -1,8 +1,8 @@
 //! Encodes a guest's input: `now: u64 | which: u8`, then the fields of that input. Little-endian.
 
-use squall::ids::{Index, NodeSet};
-use squall::replica::{Boot, Change, Input, Members, Membership, Options, ReadBy};
-use squall::time::LocalTime;
+use squall_core::ids::{Index, NodeSet};
+use squall_core::replica::{Boot, Change, Input, Members, Membership, Options, ReadBy};
+use squall_core::time::LocalTime;
 
 const BOOT: u8 = 0;
 const WAKE: u8 = 1;

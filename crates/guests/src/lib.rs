@@ -44,8 +44,6 @@ mod software;
 mod wasi;
 mod work_budget;
 
-#[doc(hidden)]
 pub use lab::lab;
-#[doc(hidden)]
 pub use optimiser::finish_optimising;
 pub use software::{Files, Guest};

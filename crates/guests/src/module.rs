@@ -11,7 +11,7 @@ use crate::prepare::{STACK_EXPORT, START_EXPORT};
 use crate::self_description::About;
 use crate::wasi::{Capture, Host};
 use crate::work_budget::{MOST_FUEL, endless};
-use squall::rng::Stream;
+use squall_core::rng::Stream;
 use std::sync::{Arc, Mutex};
 use wasmtime::{Error, Global, Instance, InstancePre, Memory, Result, Store, Trap, Val};
 

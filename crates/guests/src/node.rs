@@ -9,12 +9,12 @@ use crate::out_of_fuel::EndlessStep;
 use crate::output::{Storage, Wrong, output};
 use crate::work_budget::{Budget, MOST_FUEL};
 use squall::cli::{are_waits_wanted, report_waits};
-use squall::ids::{Index, NodeId, WriteId};
-use squall::replica::{
+use squall_core::ids::{Index, NodeId, WriteId};
+use squall_core::replica::{
     Boot, Effect, EffectCheck, Effects, Input, Members, Order, Replica, Topic, Unrecoverable,
 };
-use squall::report::Outcome;
-use squall::time::LocalTime;
+use squall_core::time::LocalTime;
+use squall_judges::report::Outcome;
 use std::cell::RefCell;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};

@@ -2,12 +2,12 @@
 
 use crate::file_system::FileSystem;
 use crate::work_budget::Budget;
-use squall::ids::{Index, NodeId, RequestId, Term, WriteId};
-use squall::replica::{
+use squall_core::ids::{Index, NodeId, RequestId, Term, WriteId};
+use squall_core::replica::{
     Abort, Bytes, Change, ChangeStep, Effect, EffectCheck, Effects, HardState, Members, Membership, NoChange,
     NoTransfer, ReadRight, Refusal, Role, Status, Topic, TransferStep, VoteRefusal, Voters, Write,
 };
-use squall::time::LocalTime;
+use squall_core::time::LocalTime;
 
 /// The number that stands for none.
 const NONE: u64 = u64::MAX;

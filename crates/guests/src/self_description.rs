@@ -20,8 +20,8 @@
 //! With `files one save` it has no file system, but one string of bytes that each save replaces.
 
 use crate::file_system::Naming;
-use squall::property::Property;
-use squall::replica::{Call, Function, Hidden};
+use squall_core::property::Property;
+use squall_core::replica::{Call, Function, Hidden};
 
 /// The version of the interface between Squall and modules.
 const VERSION: &str = "1";

@@ -7,13 +7,13 @@ use crate::module::{Loaded, Start};
 use crate::node::Node;
 use crate::self_description::{Kind, MORE_CHANGES};
 use crate::wasi::Capture;
-use squall::adapters::{Guests, SharedSoftware};
-use squall::ids::{Index, Term};
-use squall::replica::{
+use squall_core::ids::{Index, Term};
+use squall_core::replica::{
     Boot, Class, Content, Effects, Flaw, Hidden, Replica, Rule, Silent, Software, Status, Unrecoverable,
 };
-use squall::rng::{Expansion, below};
-use squall::time::Duration;
+use squall_core::rng::{Expansion, below};
+use squall_core::time::Duration;
+use squall_language::adapters::{Guests, SharedSoftware};
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
@@ -222,7 +222,7 @@ pub struct Files;
 
 impl Guests for Files {
     fn build(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
-        let folder = squall::adapters::go_package_in(name).unwrap_or(name);
+        let folder = squall_language::adapters::go_package_in(name).unwrap_or(name);
         let guest = crate::go_package::build(Path::new(folder)).map_err(|error| {
             let (problem, help) = error.rsplit_once("\nhelp: ").unwrap_or((&error, "see docs/guests.md"));
             (problem.to_owned(), help.to_owned())

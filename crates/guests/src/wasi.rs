@@ -17,7 +17,7 @@ use crate::file_system::{Errno, FileSystem};
 use crate::fuel;
 use crate::limits::Limits;
 use crate::module::Start;
-use squall::rng::Stream;
+use squall_core::rng::Stream;
 use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result, Trap, Val};
 
 /// The module of imports.

@@ -6,8 +6,8 @@
 
 use crate::fuel;
 use crate::limits::MIB;
-use squall::ids::WriteId;
-use squall::replica::{Effect, EffectCheck, Effects, Entries, Input, Write};
+use squall_core::ids::WriteId;
+use squall_core::replica::{Effect, EffectCheck, Effects, Entries, Input, Write};
 use std::collections::VecDeque;
 
 const BILLION: u64 = 1_000_000_000;

@@ -37,7 +37,6 @@ pub struct File {
     /// The program that seems to have written it, if Squall can't read that program's logs.
     pub unread_program: Option<String>,
     /// The system that wrote some of its lines, even if none is about Raft.
-    #[doc(hidden)]
     #[serde(skip)]
     pub system: Option<System>,
     /// Why it was not read to its end.
@@ -161,7 +160,6 @@ pub struct Cluster {
     /// The periods in which writes failed although there was a leader.
     pub failed_writes: Vec<FailedWrites>,
     /// The lengths of the stalls that caused no election, the shortest first.
-    #[doc(hidden)]
     #[serde(skip)]
     pub survived_stalls: Vec<Span>,
     /// One for each cause. The first is the one that best explains the trouble.

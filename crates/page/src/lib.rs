@@ -15,7 +15,6 @@
 
 mod excerpt;
 mod gauges;
-#[doc(hidden)]
 pub mod lab;
 mod meanings;
 mod modules;

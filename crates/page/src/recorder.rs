@@ -152,13 +152,11 @@ impl Default for Recorder {
 
 impl Recorder {
     /// A recorder for a solution of the Raft lab. Its [`Sheet`](crate::Sheet) is in the terms of the lab.
-    #[doc(hidden)]
     pub fn for_lab() -> Self {
         Self { is_for_lab: true, ..Self::default() }
     }
 
     /// Lets the page of a lab's run open at this time, and not at its first broken rule.
-    #[doc(hidden)]
     #[must_use]
     pub fn opening_at(self, opens_at: Option<Time>) -> Self {
         Self { opens_at, ..self }

@@ -25,7 +25,5 @@ mod protocol;
 mod requests;
 mod witness;
 
-#[doc(hidden)]
 pub use memory::remember_answers;
-#[doc(hidden)]
 pub use program::{Program, Trouble};

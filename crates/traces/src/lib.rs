@@ -14,6 +14,5 @@ pub use json_lines::JsonLines;
 pub use shiviz::ShiViz;
 pub use text_lines::TextLines;
 /// The earlier name.
-#[doc(hidden)]
 pub use trace_writer::TraceWriter as Scribe;
 pub use trace_writer::{Format, KindName, TraceWriter};

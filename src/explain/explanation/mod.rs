@@ -26,7 +26,6 @@ mod document;
 mod evidence;
 mod failure_text;
 mod failures;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod help;
 pub(crate) mod likelihood;
 mod outage_text;

@@ -11,14 +11,14 @@ use std::path::{Path, PathBuf};
 
 /// A results file being written.
 #[derive(Debug)]
-pub struct ResultsFile {
+pub(crate) struct ResultsFile {
     path: PathBuf,
     file: File,
 }
 
 /// Why a results file can't be continued.
 #[derive(Debug)]
-pub enum NotOpened {
+pub(crate) enum NotOpened {
     /// It has other content, so the same command would fail again.
     Foreign(FileError),
     /// It can't be written, or another process is writing it. The same command may succeed later.
@@ -31,7 +31,11 @@ impl ResultsFile {
     ///
     /// # Errors
     /// If it can't be written, another process is writing it, or it has other content.
-    pub fn open(path: &Path, header: &Header, seeds: &Seeds) -> Result<(Self, Vec<Sample>), NotOpened> {
+    pub(crate) fn open(
+        path: &Path,
+        header: &Header,
+        seeds: &Seeds,
+    ) -> Result<(Self, Vec<Sample>), NotOpened> {
         let unwritable = |why: &str| NotOpened::Unwritable(error(path, why));
         let foreign = |why: &str| NotOpened::Foreign(error(path, why));
         let unusable = |e: io::Error| unwritable(&format!("can't be written: {e}"));
@@ -66,7 +70,7 @@ impl ResultsFile {
     ///
     /// # Errors
     /// If it could not, or if the folder can't be read.
-    pub fn refuse_strangers(path: &Path, header: &Header) -> Result<(), FileError> {
+    pub(crate) fn refuse_strangers(path: &Path, header: &Header) -> Result<(), FileError> {
         if path.exists() {
             return Ok(());
         }
@@ -84,7 +88,7 @@ impl ResultsFile {
     ///
     /// # Errors
     /// If it can't be written.
-    pub fn add(&mut self, sample: &Sample) -> Result<(), FileError> {
+    pub(crate) fn add(&mut self, sample: &Sample) -> Result<(), FileError> {
         self.write(&(sample.line() + "\n"))
     }
 
@@ -133,7 +137,7 @@ fn runs(text: &[u8], header: &Header, seeds: &Seeds) -> Result<Vec<Sample>, Stri
 
 /// Reads a results file line by line.
 #[derive(Debug)]
-pub struct ResultsReader {
+pub(crate) struct ResultsReader {
     path: PathBuf,
     lines: BufReader<Text>,
     header: Header,
@@ -147,7 +151,7 @@ impl ResultsReader {
     ///
     /// # Errors
     /// If it can't be read or is not a results file.
-    pub fn open(path: &Path) -> Result<Self, FileError> {
+    pub(crate) fn open(path: &Path) -> Result<Self, FileError> {
         let mut lines = BufReader::with_capacity(1 << 16, open_text(path, "results")?);
         let mut number = 0;
         let first = whole_line(&mut lines, &mut number)
@@ -159,12 +163,12 @@ impl ResultsReader {
     }
 
     /// The file.
-    pub fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 
     /// Describes the runs.
-    pub fn header(&self) -> &Header {
+    pub(crate) fn header(&self) -> &Header {
         &self.header
     }
 
@@ -172,7 +176,7 @@ impl ResultsReader {
     ///
     /// # Errors
     /// If the line is invalid, or its seed is unexpected or out of order.
-    pub fn next_run(&mut self) -> Result<Option<(Sample, String)>, FileError> {
+    pub(crate) fn next_run(&mut self) -> Result<Option<(Sample, String)>, FileError> {
         let read = whole_line(&mut self.lines, &mut self.number).and_then(|line| {
             let Some(line) = line else { return Ok(None) };
             let sample = Sample::parse(&line)?;

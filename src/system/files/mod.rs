@@ -12,7 +12,7 @@ pub(crate) mod uses;
 
 use anyhow::Context;
 use squall_core::collections::SharedSort;
-use squall_fuzzer::runner::{FileError, abandoning_when, error, in_order, open, read_limited};
+use squall_fuzzer::runner::{FileError, abandoning_when, error, in_order};
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
@@ -23,38 +23,10 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use tempfile::NamedTempFile;
 
 /// The longest report that is read, in bytes. In memory it takes several times this size.
-pub const LONGEST_REPORT: u64 = 2 << 30;
+pub(crate) const LONGEST_REPORT: u64 = 2 << 30;
 
 /// How the names of temporary files begin.
 const TEMPORARY: &str = ".squall-";
-
-/// Reads a file of at most `limit` bytes.
-///
-/// # Errors
-/// If it is missing, unreadable, a folder, too long, or may never end.
-pub fn read_scenario(path: &Path, limit: u64) -> Result<Vec<u8>, FileError> {
-    read(path, limit, "scenario")
-}
-
-/// Reads a history of at most `limit` bytes.
-///
-/// # Errors
-/// If it is missing, unreadable, a folder, too long, or may never end.
-pub fn read_history(path: &Path, limit: u64) -> Result<Vec<u8>, FileError> {
-    read(path, limit, "history")
-}
-
-/// Reads a report.
-///
-/// # Errors
-/// If it is missing, unreadable, a folder, too long, or may never end.
-pub fn read_report(path: &Path) -> Result<Vec<u8>, FileError> {
-    read(path, LONGEST_REPORT, "report")
-}
-
-fn read(path: &Path, limit: u64, what: &str) -> Result<Vec<u8>, FileError> {
-    read_limited(open(path, what)?, path, limit, what)
-}
 
 /// The paths in a folder that have this extension, in order.
 pub(crate) fn files_in(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
@@ -101,7 +73,7 @@ pub(crate) fn withdraw(path: &Path) -> io::Result<()> {
 ///
 /// # Errors
 /// If they may not. A full disk is no mistake in the command, so it is left to the writes to report.
-pub fn writable_folder(folder: &Path) -> Result<(), FileError> {
+pub(crate) fn writable_folder(folder: &Path) -> Result<(), FileError> {
     let unwritable = |e: &io::Error| error(folder, format!("can't be written: {}", plain(e)));
     let whole = std::path::absolute(folder).map_err(|e| unwritable(&e))?;
     let there = whole.ancestors().find(|place| fs::symlink_metadata(place).is_ok());
@@ -120,7 +92,7 @@ pub fn writable_folder(folder: &Path) -> Result<(), FileError> {
 /// A file that replaces an old one only when it is complete: it is written to a temporary file beside it.
 /// Terminals, pipes and devices are written directly.
 #[derive(Debug)]
-pub struct NewFile {
+pub(crate) struct NewFile {
     path: PathBuf,
     out: BufWriter<Place>,
 }
@@ -152,7 +124,7 @@ impl NewFile {
     ///
     /// # Errors
     /// If nothing can be written there.
-    pub fn create(path: &Path) -> Result<Self, FileError> {
+    pub(crate) fn create(path: &Path) -> Result<Self, FileError> {
         if path.is_dir() {
             return Err(error(path, "is a folder; name a file in it"));
         }
@@ -180,7 +152,7 @@ impl NewFile {
     ///
     /// # Errors
     /// If it can't be written completely; the old file is then unchanged.
-    pub fn commit(self) -> Result<(), FileError> {
+    pub(crate) fn commit(self) -> Result<(), FileError> {
         let Self { path, out } = self;
         let unwritable = |e: &io::Error| error(&path, format!("can't be written: {}", plain(e)));
         match out.into_inner().map_err(|e| unwritable(e.error()))? {
@@ -203,7 +175,7 @@ impl Write for NewFile {
 }
 
 /// Whether a path names standard output or standard error.
-pub fn is_stream(path: &Path) -> bool {
+pub(crate) fn is_stream(path: &Path) -> bool {
     [STANDARD_OUTPUT, STANDARD_ERROR].concat().iter().any(|name| path == Path::new(name))
 }
 
@@ -342,6 +314,7 @@ fn new_file_in(folder: &Path) -> io::Result<NamedTempFile> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use squall_fuzzer::runner::{open, read_limited};
 
     #[test]
     fn a_file_is_replaced_completely_or_not_at_all() {
@@ -397,6 +370,8 @@ mod tests {
         let inside = folder.path().join("missing").join("report.txt");
         let message = NewFile::create(&inside).expect_err("no folder").to_string();
         assert!(message.starts_with(&format!("{}: can't be written", inside.display())), "{message}");
+        let read_scenario =
+            |path: &Path, limit| read_limited(open(path, "scenario")?, path, limit, "scenario");
         let message = read_scenario(folder.path(), 10).expect_err("a folder").to_string();
         assert!(message.ends_with("is a folder; name a scenario file in it"), "{message}");
         let long = folder.path().join("long");

@@ -15,7 +15,7 @@ const OPTIONAL: [&str; 2] = ["svg", "page.html"];
 ///
 /// # Errors
 /// If one can't be written; then no old file is changed.
-pub fn write_together(folder: &Path, name: &Path, forms: &[(&str, String)]) -> Result<(), FileError> {
+pub(crate) fn write_together(folder: &Path, name: &Path, forms: &[(&str, String)]) -> Result<(), FileError> {
     write_forms(folder, name, forms)?;
     for form in OPTIONAL.into_iter().filter(|optional| forms.iter().all(|(form, _)| form != optional)) {
         // There may be none; if it can't be removed nothing is worse than before.

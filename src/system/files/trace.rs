@@ -3,17 +3,15 @@
 use super::NewFile;
 use super::kinds::ends_with_numbered_print;
 use super::seal::Syntax;
-use crate::trace::{
-    self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, ShiViz, Stretch, TextLines,
-    TraceWriter,
-};
 use anyhow::Context;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
+use squall_core::trace::{Focus, Observer, Record, Stretch};
 use squall_fuzzer::runner::{self, FileError, Options};
 use squall_judges::report::format::count;
 use squall_judges::report::{Judges, Report};
 use squall_language::adapters;
+use squall_traces::{ChromeTrace, HistoryLines, JsonLines, ShiViz, TextLines, TraceWriter};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::Receiver;
@@ -45,7 +43,7 @@ impl Format {
     }
 
     /// The writer of this format.
-    fn make(self) -> Box<dyn trace::Format> {
+    fn make(self) -> Box<dyn squall_traces::Format> {
         match self {
             Self::Jsonl => Box::new(JsonLines::new(runner::kind_name)),
             Self::Text | Self::Printed => Box::new(TextLines::new(runner::kind_name)),
@@ -164,7 +162,7 @@ impl TraceFile {
         Self::new(path, Box::new(HistoryLines::default()))
     }
 
-    fn new(path: &Path, format: Box<dyn trace::Format>) -> Result<Self, FileError> {
+    fn new(path: &Path, format: Box<dyn squall_traces::Format>) -> Result<Self, FileError> {
         let file = NewFile::create(path)?;
         Ok(Self { path: path.to_owned(), writer: TraceWriter::new(file, format), content: Content::Records })
     }

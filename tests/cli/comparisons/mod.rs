@@ -57,7 +57,6 @@ pub(super) fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 }
 
 #[test]
-#[expect(deprecated, reason = "it tests the rule of `advise`, which is an internal")]
 fn every_comparison_finds_a_longer_blackout_worse() {
     let mut compared = 0;
     for seed in asked_seeds().unwrap_or_else(|| some_of(2017..2029)) {
@@ -79,7 +78,7 @@ fn every_comparison_finds_a_longer_blackout_worse() {
         assert_eq!(diff(scenarios.map(study))["regressed"], true, "{}", scenarios[1]);
 
         let [short, long] = scenarios.map(plan);
-        let runs = squall::runner::paired_runs(&short, &[&short, &long], (0, 10), 1, false).expect("runs");
+        let runs = squall::internal::paired_runs(&short, &[&short, &long], (0, 10), 1, false).expect("runs");
         assert!(!runs[1].helps(&runs[0], 1), "{}", scenarios[1]);
     }
     assert!(compared > 0);

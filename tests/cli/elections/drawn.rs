@@ -6,10 +6,10 @@ use crate::common::{plan, records, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use crate::judges::twin::elections::Trace;
 use serde_json::Value;
-use squall::plan::{Cell, Measure};
-use squall::rng::{Stream, below};
-use squall::runner::{extended_report, trial};
-use squall::time::Time;
+use squall_core::plan::{Cell, Measure};
+use squall_core::rng::{Stream, below};
+use squall_core::time::Time;
+use squall_fuzzer::runner::{extended_report, trial};
 use std::collections::BTreeMap;
 
 /// `{}` stands for the length of a fault.
@@ -38,7 +38,7 @@ fn scenario(seed: u64, more: &str) -> String {
 
     // Some faults can't overlap.
     let mut drawn = std::iter::repeat_with(|| draw(&mut stream, seed, more)).take(100);
-    drawn.find(|text| squall::scenario::read(text).is_ok()).expect("a valid scenario")
+    drawn.find(|text| squall_language::scenario::read(text).is_ok()).expect("a valid scenario")
 }
 
 fn draw(stream: &mut Stream, seed: u64, more: &str) -> String {

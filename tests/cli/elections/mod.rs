@@ -48,10 +48,10 @@ fn software_with_a_slower_heartbeat_than_its_scenario_says_fails_over_at_its_cra
         cluster: (voters: 3, raft: (heartbeat: "1s", election_timeout: ("3s", "6s"))))"#,
     );
     let actual = plan.clone();
-    plan.cluster.raft.heartbeat = squall::time::Duration::from_millis(50);
+    plan.cluster.raft.heartbeat = squall_core::time::Duration::from_millis(50);
 
     for seed in 0..10 {
-        let mut metrics = squall::report::Metrics::new(&plan);
+        let mut metrics = squall_judges::report::Metrics::new(&plan);
         let end = crate::common::run(&actual, seed, &mut metrics).time;
         let record = metrics.election_record(&plan, end);
         assert_eq!(
@@ -255,10 +255,10 @@ fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
 }
 
 #[test]
-#[allow(deprecated, reason = "only this function takes any variant")]
 fn advice_finds_no_less_downtime_in_a_slower_cluster() {
     let [fast, slow] = ["stall-fast-disk", "stall-slow-disk"].map(|name| crate::common::plan(&text_of(name)));
-    let runs = squall::runner::paired_runs(&fast, &[&fast, &slow], (0, 10), 1, false).expect("no interrupt");
+    let runs =
+        squall::internal::paired_runs(&fast, &[&fast, &slow], (0, 10), 1, false).expect("no interrupt");
     assert!(runs[1].mean_unserved() >= runs[0].mean_unserved(), "{runs:?}");
 }
 

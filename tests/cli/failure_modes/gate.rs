@@ -4,7 +4,7 @@ use super::baseline::ruled;
 use super::mutations::{self, HARMLESS, MUTATIONS};
 use super::{Cluster, exits, squall, stdout};
 use serde_json::{Value, json};
-use squall::scenario::vocabulary::{Kind, vocabulary};
+use squall_language::scenario::vocabulary::{Kind, vocabulary};
 
 const TIMERS: &str = r#""100ms", election_timeout: ("500ms", "1s")"#;
 const NEAR: &str = r#"("1ms", "2ms")"#;

@@ -188,7 +188,7 @@ fn patient_clients_get_no_longer_run_to_meet_an_availability() {
             r#"(format: 1, name: "s", duration: "10s", cluster: (voters: 3), expect: [Availability(at_least: 0.8)],
                 clients: (count: 1, arrival: OpenLoop(rate: 10), timeout: "{timeout}"))"#
         );
-        Testbed::new(&squall::scenario::read(&text).unwrap().0, &text, None)
+        Testbed::new(&squall_language::scenario::read(&text).unwrap().0, &text, None)
     });
     assert!(patient.plan.duration > original.plan.duration);
     assert_eq!(original.schedule_for_variant(patient.schedule), original.schedule);

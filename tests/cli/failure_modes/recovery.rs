@@ -2,8 +2,8 @@
 
 use super::{Cluster, GOAL, exits, named, squall, stdout};
 use squall::Run;
-use squall::report::RunVerdict;
 use squall_fuzzer::failure_modes::SeedRun;
+use squall_judges::report::RunVerdict;
 
 #[test]
 fn a_member_that_never_gets_its_snapshot_fails_and_so_does_the_saved_run() {

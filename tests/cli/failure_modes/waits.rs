@@ -3,9 +3,9 @@
 use super::super::{exits, stderr, stdout};
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
 use serde_json::json;
-use squall::plan::Plan;
-use squall::report::{Judgement, RunVerdict};
+use squall_core::plan::Plan;
 use squall_fuzzer::failure_modes::SeedRun;
+use squall_judges::report::{Judgement, RunVerdict};
 use std::fs;
 
 /// A cluster whose first run takes far longer than any test.

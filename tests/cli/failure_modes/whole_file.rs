@@ -1,7 +1,7 @@
 //! Nothing in the user's file is dropped silently. Clients that no Raft could serve do not fail a row.
 
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, exits, named};
-use squall::report::RunVerdict;
+use squall_judges::report::RunVerdict;
 use std::collections::BTreeSet;
 
 const DEAF: &str = "--only=leader-deaf";
@@ -100,7 +100,8 @@ fn a_weakness_states_the_length_of_a_short_fault_as_it_was() {
     let cluster = Cluster::new("voters: 3", r#"expect: [Downtime(at_most: "1ms")]"#);
     let seed = cluster.seed_of("leader-crash") + cluster.testbed().seeds_per_round() * 5;
     let fault = cluster.testbed().draw(seed).plan.faults.remove(0);
-    let (squall::plan::Start::At(start), squall::plan::End::Until(end)) = (fault.start, fault.end) else {
+    let (squall_core::plan::Start::At(start), squall_core::plan::End::Until(end)) = (fault.start, fault.end)
+    else {
         panic!("{fault:?}")
     };
 

@@ -5,10 +5,10 @@
 
 use crate::common::{generated, path};
 use crate::hunt::{planted, shipped};
-use squall::fuzz::Signature;
-use squall::plan::Profile;
-use squall::replica::Bug;
-use squall::runner::gallery::{Exhibit, GALLERY, hunt};
+use squall::internal::gallery::{Exhibit, GALLERY, hunt};
+use squall_core::plan::Profile;
+use squall_core::replica::Bug;
+use squall_fuzzer::fuzz::Signature;
 use std::fmt::Write;
 use std::fs;
 

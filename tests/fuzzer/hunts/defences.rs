@@ -1,10 +1,10 @@
 //! Random runs put each defence to work, with each of its settings. A contract checks nothing otherwise.
 
 use crate::hunt::shipped;
-use squall::fuzz::draw;
-use squall::plan::{Backoff, Cpu, Integrity, Plan, WhenFull};
-use squall::runner::extended_report;
+use squall_core::plan::{Backoff, Cpu, Integrity, Plan, WhenFull};
 use squall_core::trace::Act;
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner::extended_report;
 use squall_judges::report::Effect;
 use std::collections::BTreeMap;
 

@@ -3,11 +3,11 @@
 use super::negligent::{CALM_BEGINNING, Negligent};
 use crate::common::some_of;
 use crate::hunt::{profile, shipped};
-use squall::fuzz::{Failure, Strategy};
-use squall::plan::{Plan, Profile};
-use squall::report::{Livelock, Point, Report, RunVerdict};
-use squall::runner::{self, Hunt, Options, RandomRun};
-use squall::scenario::{read, write};
+use squall_core::plan::{Plan, Profile};
+use squall_fuzzer::fuzz::{Failure, Strategy};
+use squall_fuzzer::runner::{self, Hunt, Options, RandomRun};
+use squall_judges::report::{Livelock, Point, Report, RunVerdict};
+use squall_language::scenario::{read, write};
 use std::collections::BTreeSet;
 
 fn hunt<'p>(profile: &'p Profile, software: &'static Negligent) -> Hunt<'p> {

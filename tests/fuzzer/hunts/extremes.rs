@@ -1,9 +1,9 @@
 //! Profiles with extreme ranges: each one that is accepted draws only valid plans.
 
 use super::reads_back;
-use squall::fuzz::draw;
-use squall::rng::{Stream, below};
-use squall::scenario::read_profile;
+use squall_core::rng::{Stream, below};
+use squall_fuzzer::fuzz::draw;
+use squall_language::scenario::read_profile;
 
 /// Writes profiles of extremes.
 struct Extremes(Stream);

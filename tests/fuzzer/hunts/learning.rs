@@ -3,15 +3,16 @@
 use super::reads_back;
 use crate::common::some_of;
 use crate::hunt::{profile, shipped};
-use squall::fuzz::{SERIES, Sample, Strategy};
-use squall::plan::{Action, Plan, Target};
-use squall::replica::Bug;
-use squall::runner::gallery::race;
-use squall::runner::{Hunt, RandomRun};
-use squall::scenario::shipped::profiles;
+use squall::internal::Sample;
+use squall::internal::gallery::race;
 use squall::testing::Storm;
-use squall::time::{Duration, Time};
-use squall::trace::Body;
+use squall_core::plan::{Action, Plan, Target};
+use squall_core::replica::Bug;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::Body;
+use squall_fuzzer::fuzz::{SERIES, Strategy};
+use squall_fuzzer::runner::{Hunt, RandomRun};
+use squall_language::scenario::shipped::profiles;
 
 #[test]
 fn learned_plans_are_scenarios_and_accuse_nobody() {

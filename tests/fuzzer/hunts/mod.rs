@@ -13,13 +13,14 @@ mod scripted;
 use crate::common::some_of;
 use crate::hunt;
 use hunt::{profile, sample, shipped};
-use squall::fuzz::{Campaign, Shard, draw};
-use squall::plan::{Action, Expectation, Plan, Profile};
-use squall::replica::Bug;
-use squall::report::RunVerdict;
-use squall::rng::{Stream, below};
-use squall::runner::in_order;
-use squall::scenario::{read, read_profile, write};
+use squall::internal::{Campaign, Shard};
+use squall_core::plan::{Action, Expectation, Plan, Profile};
+use squall_core::replica::Bug;
+use squall_core::rng::{Stream, below};
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner::in_order;
+use squall_judges::report::RunVerdict;
+use squall_language::scenario::{read, read_profile, write};
 use std::ops::{ControlFlow, Range};
 
 /// All that come with Squall.
@@ -195,7 +196,7 @@ fn a_field_more_or_less_leaves_other_draws_alone() {
     let profile = own();
     let mut other = profile.clone();
     other.storms.remove(0);
-    other.network.loss.likely = squall::rng::Rate::ZERO;
+    other.network.loss.likely = squall_core::rng::Rate::ZERO;
     other.cluster.voters = vec![(5, 1)];
     for seed in 0..200 {
         let (plan, less) = (draw(&profile, seed), draw(&other, seed));

@@ -1,9 +1,9 @@
 //! Squall's Raft with a feature that does nothing, or with a step that does far too much.
 
-use squall::ids::{Index, NodeId};
-use squall::raft::RaftSoftware;
-use squall::replica::*;
-use squall::time::{Duration, LocalTime};
+use squall_core::ids::{Index, NodeId};
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::*;
+use squall_core::time::{Duration, LocalTime};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 pub(crate) const CALM_BEGINNING: Duration = Duration::from_secs(30);

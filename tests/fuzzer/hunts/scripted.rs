@@ -3,14 +3,14 @@
 use super::marked_like;
 use crate::common::run;
 use crate::hunt::shipped;
-use squall::fuzz::{Drawn, Resolver, draw};
-use squall::runner::in_order;
-use squall::scenario::{read, write};
+use squall_fuzzer::fuzz::{Drawn, Resolver, draw};
+use squall_fuzzer::runner::in_order;
+use squall_language::scenario::{read, write};
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 
 /// What was drawn for the run of a seed, if its script gives the same run.
-fn scripted(profile: &squall::plan::Profile, seed: u64) -> Result<Vec<Drawn>, String> {
+fn scripted(profile: &squall_core::plan::Profile, seed: u64) -> Result<Vec<Drawn>, String> {
     let plan = draw(profile, seed);
     let mut resolver = Resolver::default();
     let digest = run(&plan, seed, &mut resolver).digest;

@@ -3,8 +3,8 @@
 use super::asked_seeds;
 use super::drafts::{Drawn, aims, draw};
 use crate::common::{plan, some_of};
-use squall::report::{Livelock, RunVerdict};
-use squall::runner::extended_report;
+use squall_fuzzer::runner::extended_report;
+use squall_judges::report::{Livelock, RunVerdict};
 use std::path::PathBuf;
 
 #[test]

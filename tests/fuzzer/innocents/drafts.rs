@@ -4,9 +4,9 @@
 //! objects to are then struck out. Each draft *aims* at one entry of the schema, which has to remain.
 
 use super::examples::varied;
-use squall::rng::{Stream, below};
-use squall::scenario::read;
-use squall::scenario::vocabulary::{Default as LeftOut, Entry, Kind, Section, vocabulary};
+use squall_core::rng::{Stream, below};
+use squall_language::scenario::read;
+use squall_language::scenario::vocabulary::{Default as LeftOut, Entry, Kind, Section, vocabulary};
 use std::ops::Range;
 
 /// The fields at the top that all scenarios share. They keep runs short, and have every step judged.

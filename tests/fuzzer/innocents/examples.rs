@@ -1,7 +1,7 @@
 //! Varies the examples of the schema. An example has the right form and a sensible size, so values for any
 //! field can be drawn without knowing what it means.
 
-use squall::rng::{Stream, below};
+use squall_core::rng::{Stream, below};
 
 /// Whole numbers up to this one are likely to name or count nodes.
 const MOST_NODES: u64 = 5;

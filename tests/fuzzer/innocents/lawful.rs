@@ -1,11 +1,11 @@
 //! Squall's Raft, changed in ways that the paper and the thesis allow.
 
-use squall::ids::{Index, NodeId, RequestId};
-use squall::raft::RaftSoftware;
-use squall::raft::message::INSTALL_SNAPSHOT;
-use squall::replica::*;
-use squall::rng::Expansion;
-use squall::time::{Duration, LocalTime};
+use squall_core::ids::{Index, NodeId, RequestId};
+use squall_core::raft::RaftSoftware;
+use squall_core::raft::message::INSTALL_SNAPSHOT;
+use squall_core::replica::*;
+use squall_core::rng::Expansion;
+use squall_core::time::{Duration, LocalTime};
 use std::num::NonZeroU32;
 
 /// Other software than Squall's, as far as a hunt can tell.

@@ -4,9 +4,9 @@ use super::asked_seeds;
 use super::lawful::{IGNORES_UNKNOWN_CANDIDATES, VARIANTS};
 use crate::common::some_of;
 use crate::hunt::shipped;
-use squall::fuzz::{Failure, Strategy};
-use squall::runner::{Hunt, RandomRun};
-use squall::scenario::write;
+use squall_fuzzer::fuzz::{Failure, Strategy};
+use squall_fuzzer::runner::{Hunt, RandomRun};
+use squall_language::scenario::write;
 
 #[test]
 fn no_hunt_accuses_a_lawful_variant() {
@@ -46,5 +46,5 @@ fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_member
     let found =
         runs.find(|run| run.plan.description().contains("a quorum has to commit")).expect("a failed probe");
     assert!(Failure::of(&found.report).is_some());
-    assert!(Failure::of(&squall::runner::report(&found.plan)).is_none(), "a correct Raft recovers");
+    assert!(Failure::of(&squall_fuzzer::runner::report(&found.plan)).is_none(), "a correct Raft recovers");
 }

@@ -2,8 +2,8 @@
 
 use crate::common::plan;
 use crate::hunt::report;
-use squall::report::{Judgement, RunVerdict};
-use squall::scenario::read;
+use squall_judges::report::{Judgement, RunVerdict};
+use squall_language::scenario::read;
 
 /// A scenario in which n1 leads until it crashes, and whose expectation fails.
 fn assuming(premise: &str) -> String {

@@ -3,9 +3,9 @@
 mod omni_paxos;
 mod raft_rs;
 
-use squall::adapters;
-use squall::plan::Implementation;
-use squall::scenario::{read, read_for};
+use squall_core::plan::Implementation;
+use squall_language::adapters;
+use squall_language::scenario::{read, read_for};
 use std::fs;
 
 /// A scenario with these fields of its cluster.
@@ -50,5 +50,5 @@ fn what_a_build_lacks_is_told_at_its_place() {
 #[test]
 fn the_usual_implementation_is_not_written() {
     let (plan, _) = read(&scenario("implementation: Squall")).expect("a scenario");
-    assert!(!squall::scenario::write(&plan).contains("implementation"));
+    assert!(!squall_language::scenario::write(&plan).contains("implementation"));
 }

@@ -1,19 +1,19 @@
 //! The adapter for Omni-Paxos. tests/raft/partial.rs shows that it recovers where Raft does not.
 
 use crate::common::some_of;
-use squall::check::Verdict;
-use squall::ids::NodeId;
-use squall::plan::{Implementation, Plan};
-use squall::report::{Judgement, Report, RunVerdict};
-use squall::runner;
-use squall::trace::{Body, Record};
+use squall_core::check::Verdict;
+use squall_core::ids::NodeId;
+use squall_core::plan::{Implementation, Plan};
+use squall_core::trace::{Body, Record};
+use squall_fuzzer::runner;
+use squall_judges::report::{Judgement, Report, RunVerdict};
 use std::path::Path;
 use std::process::Command;
 
 /// A scenario that is shipped, for Omni-Paxos.
 fn shipped(name: &str) -> Plan {
     let text = std::fs::read_to_string(format!("scenarios/{name}.ron")).expect("a shipped scenario");
-    let read = squall::scenario::read_for(&text, Some(Implementation::OmniPaxos));
+    let read = squall_language::scenario::read_for(&text, Some(Implementation::OmniPaxos));
     read.unwrap_or_else(|errors| panic!("{}", errors.render(name, &text, false))).0
 }
 
@@ -26,11 +26,12 @@ fn report(plan: &Plan) -> Report {
 fn breakers_between_nodes_are_refused_at_their_place() {
     let text = r#"(format: 1, name: "x", duration: "5s", cluster: (voters: 3, implementation: OmniPaxos,
         rpc: (breaker: (window: 8, open_at: 0.5, cool_down: "500ms"))))"#;
-    let shown = squall::scenario::read(text).expect_err("too much asked for").render("x.ron", text, false);
+    let shown =
+        squall_language::scenario::read(text).expect_err("too much asked for").render("x.ron", text, false);
     for part in ["`OmniPaxos` can't express `rpc.breaker`", "^ cluster.rpc.breaker"] {
         assert!(shown.contains(part), "{part} in\n{shown}");
     }
-    assert!(squall::scenario::read_for(text, Some(Implementation::RaftRs)).is_ok());
+    assert!(squall_language::scenario::read_for(text, Some(Implementation::RaftRs)).is_ok());
 }
 
 #[test]
@@ -64,7 +65,7 @@ fn a_server_that_restarts_is_sent_what_it_lacks() {
         cluster: (voters: 5, first_leader: 1, implementation: OmniPaxos, disk: (flush: Constant("1ms"))),
         clients: (count: 4, arrival: OpenLoop(rate: 500.0), mix: (put: 1.0), value_bytes: 100),
         faults: [(at: "6s", until: "7.5s", do: Crash(Node(5))), (at: "6.2s", for: "500ms", do: Crash(Leader))])"#;
-    let (plan, _) = squall::scenario::read(text).expect("a scenario");
+    let (plan, _) = squall_language::scenario::read(text).expect("a scenario");
     let (mut records, mut log, mut sent) = (Vec::<Record>::new(), 0, 0);
     runner::watch(&plan, 1, &mut records, &runner::Options::default()).expect("no panic");
     for record in records.iter().filter(|record| record.node == NodeId(5).into()) {

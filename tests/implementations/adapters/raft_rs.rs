@@ -1,13 +1,13 @@
 //! The crate `raft` of TiKV under the storm.
 
 use crate::common::some_of;
-use squall::check::Verdict;
-use squall::fuzz::draw;
-use squall::plan::{Cell, Implementation, Measure, Plan, Property};
-use squall::report::{Report, RunVerdict};
-use squall::rng::Rate;
-use squall::runner;
-use squall::scenario::{read, read_for, read_profile};
+use squall_core::check::Verdict;
+use squall_core::plan::{Cell, Implementation, Measure, Plan, Property};
+use squall_core::rng::Rate;
+use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::runner;
+use squall_judges::report::{Report, RunVerdict};
+use squall_language::scenario::{read, read_for, read_profile};
 use std::fs;
 use std::process::Command;
 
@@ -138,7 +138,7 @@ fn random_runs_hold() {
         let report = runner::report(&plan);
         assert_eq!(report.verdict, RunVerdict::Pass, "seed {seed}: {:?}", report.reason());
         // A drawn plan reads back from its own text.
-        let written = squall::scenario::write(&plan);
+        let written = squall_language::scenario::write(&plan);
         assert_eq!(read(&written).expect("a scenario").0, plan, "seed {seed}");
     }
 }

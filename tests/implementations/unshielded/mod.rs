@@ -4,14 +4,14 @@ mod raft;
 
 use crate::common::plan;
 use raft::{Mistake, PlainRaft};
-use squall::fuzz::{Strategy, draw};
-use squall::plan::Plan;
-use squall::raft::RaftSoftware;
-use squall::replica::Software;
-use squall::report::{Judges, Report};
-use squall::runner::{Hunt, Options, SharedSoftware, judge};
-use squall::trace::{Body, Record};
-use squall::world::World;
+use squall_core::plan::Plan;
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::Software;
+use squall_core::trace::{Body, Record};
+use squall_core::world::World;
+use squall_fuzzer::fuzz::{Strategy, draw};
+use squall_fuzzer::runner::{Hunt, Options, SharedSoftware, judge};
+use squall_judges::report::{Judges, Report};
 use std::ops::Range;
 
 /// The first of these runs of `default` that fails, and why.

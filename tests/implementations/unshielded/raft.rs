@@ -1,9 +1,9 @@
 //! A plain Raft with pre-vote that shares no code with Squall's, and can leave out one check of its role.
 
-use squall::ids::{Index, NodeId, NodeSet, Term, WriteId};
-use squall::replica::*;
-use squall::rng::Stream;
-use squall::time::LocalTime;
+use squall_core::ids::{Index, NodeId, NodeSet, Term, WriteId};
+use squall_core::replica::*;
+use squall_core::rng::Stream;
+use squall_core::time::LocalTime;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

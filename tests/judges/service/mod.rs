@@ -2,9 +2,9 @@
 
 use crate::common::{path, plan, shipped, some_of};
 use Judgement::{Failed, Held, Waived};
-use squall::plan::Plan;
-use squall::report::{ExtendedReport, Judgement};
-use squall::runner::extended_report;
+use squall_core::plan::Plan;
+use squall_fuzzer::runner::extended_report;
+use squall_judges::report::{ExtendedReport, Judgement};
 
 fn case(name: &str, seed: u64) -> ExtendedReport {
     let text = std::fs::read_to_string(path(&format!("tests/judges/service/{name}.ron"))).expect("a case");
@@ -213,6 +213,6 @@ fn a_client_that_asks_rarely_carries_no_failure_into_a_later_period() {
 fn the_limit_to_memory_counts_the_operations() {
     let text = r#"(format: 1, name: "long", duration: "72h", cluster: (voters: 3, raft: (snapshot_every: 1000000)),
         clients: (count: 4, arrival: OpenLoop(rate: 1000)))"#;
-    let errors = squall::scenario::read(text).expect_err("13 GB of operations").to_string();
+    let errors = squall_language::scenario::read(text).expect_err("13 GB of operations").to_string();
     assert!(errors.contains("the history of all operations"), "{errors}");
 }

@@ -5,11 +5,11 @@ use super::service::History;
 use crate::common::{self, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use crate::fuzzer::innocents::drafts::{aims, draw};
-use squall::plan::{Expectation, GroupName, Moment, Plan, Span};
-use squall::report::{ExtendedReport, Judgement, Judges, Report};
-use squall::rng::{Rate, Stream, below};
-use squall::runner::{Options, judge};
-use squall::time::{Duration, Time};
+use squall_core::plan::{Expectation, GroupName, Moment, Plan, Span};
+use squall_core::rng::{Rate, Stream, below};
+use squall_core::time::{Duration, Time};
+use squall_fuzzer::runner::{Options, judge};
+use squall_judges::report::{ExtendedReport, Judgement, Judges, Report};
 use std::ops::Range;
 
 #[test]

@@ -1,10 +1,10 @@
 //! The clients' requests and their answers.
 
-use squall::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
-use squall::plan::Plan;
-use squall::replica::ReadBy;
-use squall::time::Time;
-use squall::trace::{Body, CLIENT_REQUEST, Operation, Outcome, Record};
+use squall_core::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
+use squall_core::plan::Plan;
+use squall_core::replica::ReadBy;
+use squall_core::time::Time;
+use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Outcome, Record};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation of a client.

@@ -2,11 +2,11 @@
 
 use super::leaders::{self, Moment, Turn};
 use serde_json::{Value, json};
-use squall::ids::{Address, NodeId, NodeSet, RecordId, Term};
-use squall::plan::Plan;
-use squall::replica::{Members, Role, TransferStep};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, MembersPart, Record};
+use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
+use squall_core::plan::Plan;
+use squall_core::replica::{Members, Role, TransferStep};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, MembersPart, Record};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A run, or the part of it that a study has seen.

@@ -1,10 +1,12 @@
 //! Matches records with events.
 
 use super::leaders::Turn;
-use squall::ids::Epoch;
-use squall::plan::Event;
-use squall::replica::{ChangeStep, ReadRight, Refusal, Role, TransferStep};
-use squall::trace::{Body, BreakerState, Forgone, Loss, MembersPart, Outcome, Record, Rejection, StopReason};
+use squall_core::ids::Epoch;
+use squall_core::plan::Event;
+use squall_core::replica::{ChangeStep, ReadRight, Refusal, Role, TransferStep};
+use squall_core::trace::{
+    Body, BreakerState, Forgone, Loss, MembersPart, Outcome, Record, Rejection, StopReason,
+};
 
 /// Whether it ever happened.
 pub fn happened(event: Event, records: &[Record], turns: &[Turn]) -> bool {

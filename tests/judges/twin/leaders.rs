@@ -1,11 +1,11 @@
 //! The effective leaders, and the periods without one.
 
-use squall::ids::{Address, NodeId, RecordId, Term};
-use squall::plan::{Action, Integrity, Plan};
-use squall::replica::{Bug, Members, Role, Traffic};
-use squall::rng::Rate;
-use squall::time::{Duration, Time};
-use squall::trace::{ActionKind, Body, FaultSource, MembersPart, Record};
+use squall_core::ids::{Address, NodeId, RecordId, Term};
+use squall_core::plan::{Action, Integrity, Plan};
+use squall_core::replica::{Bug, Members, Role, Traffic};
+use squall_core::rng::Rate;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Body, FaultSource, MembersPart, Record};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

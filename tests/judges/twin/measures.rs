@@ -1,11 +1,11 @@
 //! Lag and counts of events in a span. `None` means that there was nothing to measure.
 
 use super::{Twin, events, settled};
-use squall::ids::NodeId;
-use squall::plan::{Event, Expectation};
-use squall::replica::Role;
-use squall::time::Time;
-use squall::trace::Body;
+use squall_core::ids::NodeId;
+use squall_core::plan::{Event, Expectation};
+use squall_core::replica::Role;
+use squall_core::time::Time;
+use squall_core::trace::Body;
 use std::ops::Range;
 
 /// Whether the value that an expectation measures is within its limits.

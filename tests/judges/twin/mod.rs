@@ -17,14 +17,14 @@ use crate::common;
 use clients::{Asked, Command, Requests};
 use leaders::{Moment as Led, Span as Vacancy, Turn};
 use service::History;
-use squall::check::Verdict;
-use squall::fuzz::draw;
-use squall::ids::{Address, Index, NodeId, Term};
-use squall::plan::{Arrival, Event, Expectation, Goodput, Moment, Plan, Property, Span};
-use squall::report::{ExtendedReport, Judgement, Judges, Outcome, Report};
-use squall::rng::{Rate, Stream, below};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, FaultSource, Observer, Record};
+use squall_core::check::Verdict;
+use squall_core::ids::{Address, Index, NodeId, Term};
+use squall_core::plan::{Arrival, Event, Expectation, Goodput, Moment, Plan, Property, Span};
+use squall_core::rng::{Rate, Stream, below};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, FaultSource, Observer, Record};
+use squall_fuzzer::fuzz::draw;
+use squall_judges::report::{ExtendedReport, Judgement, Judges, Outcome, Report};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::sync::Mutex;
@@ -254,7 +254,7 @@ impl<'a> Twin<'a> {
             Expectation::Linearizable => is(!is_violated(Property::Linearizability, report)?),
             Expectation::ExactlyOnce => is(!is_violated(Property::ExactlyOnce, report)?),
             Expectation::Violates(Property::SoundImplementation) => {
-                is(self.notable.iter().any(|it| matches!(it.body, squall::trace::Body::Panicked { .. })))
+                is(self.notable.iter().any(|it| matches!(it.body, squall_core::trace::Body::Panicked { .. })))
             }
             Expectation::Violates(property) => is(is_violated(property, report)?),
             _ => is(measures::holds(self, expectation)?),
@@ -331,7 +331,7 @@ impl Differences {
 }
 
 /// A span as the report tells it.
-fn told(election: &squall::report::Election) -> Vacancy {
+fn told(election: &squall_judges::report::Election) -> Vacancy {
     Vacancy {
         from: election.from,
         vacant: election.vacant,

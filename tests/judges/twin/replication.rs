@@ -5,12 +5,12 @@ use super::leaders::Cluster;
 use crate::common::some_of;
 use crate::fuzzer::innocents::asked_seeds;
 use crate::hunt::shipped;
-use squall::ids::{Index, NodeId};
-use squall::plan::Plan;
-use squall::report::{ExtendedReport, Judges, Report};
-use squall::runner::{Options, judge};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Record};
+use squall_core::ids::{Index, NodeId};
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Record};
+use squall_fuzzer::runner::{Options, judge};
+use squall_judges::report::{ExtendedReport, Judges, Report};
 
 /// When a member was back, the member, when it had caught up, its missed entries, and whether by snapshot.
 type CatchUp = (Time, NodeId, Option<Time>, u64, bool);
@@ -25,7 +25,7 @@ fn catching_up_and_two_leaders_follow_from_the_trace() {
     let [mut by_entries, mut by_snapshot, mut overlaps] = [0; 3];
 
     for seed in asked_seeds().unwrap_or_else(|| some_of(0..200)) {
-        let plan = squall::fuzz::draw(&profiles[seed as usize % profiles.len()], seed);
+        let plan = squall_fuzzer::fuzz::draw(&profiles[seed as usize % profiles.len()], seed);
         let (mut judges, mut records) = (Judges::new(&plan), Vec::new());
         let outcome = judge(&plan, &mut judges, &mut [&mut records], &Options::default());
         let report = ExtendedReport::new(Report::new(&plan, &judges, outcome), &plan, &judges, None);

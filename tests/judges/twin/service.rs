@@ -2,10 +2,11 @@
 //! in nanoseconds.
 
 use super::Differences;
-use squall::plan::{Arrival, Expectation, GroupName, Plan};
-use squall::report::{ExtendedReport, ServiceFigures};
-use squall::time::Duration;
-use squall::trace::{Format, HistoryLines, Record};
+use squall_core::plan::{Arrival, Expectation, GroupName, Plan};
+use squall_core::time::Duration;
+use squall_core::trace::Record;
+use squall_judges::report::{ExtendedReport, ServiceFigures};
+use squall_traces::{Format, HistoryLines};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

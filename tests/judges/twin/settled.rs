@@ -1,12 +1,12 @@
 //! Whether a core has settled, step by step.
 
 use super::Twin;
-use squall::ids::{Address, Index, NodeId, Term};
-use squall::plan::Settle;
-use squall::replica::{Members, Role};
-use squall::report::Judgement;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, MembersPart, Record, StopReason};
+use squall_core::ids::{Address, Index, NodeId, Term};
+use squall_core::plan::Settle;
+use squall_core::replica::{Members, Role};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, MembersPart, Record, StopReason};
+use squall_judges::report::Judgement;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {

@@ -1,8 +1,8 @@
 //! Log agreement (part B of the lab).
 
 use super::lab::{ELECTION, Setting, UNRELIABLE};
-use squall::ids::{Index, NodeId};
-use squall::time::Duration;
+use squall_core::ids::{Index, NodeId};
+use squall_core::time::Duration;
 
 #[test]
 fn basic_agreement() {

@@ -1,7 +1,7 @@
 //! Leader election (part A of the lab).
 
 use super::lab::Setting;
-use squall::time::Duration;
+use squall_core::time::Duration;
 
 #[test]
 fn initial_election() {

@@ -2,17 +2,17 @@
 //! commands whether they lead or not. Virtual time passes only where a case lets it.
 
 use crate::common::some_of;
-use squall::ids::{Index, NodeId, Term};
-use squall::plan::Plan;
-use squall::raft::RaftSoftware;
-use squall::raft::message::{APPEND_ENTRIES, INSTALL_SNAPSHOT, PRE_VOTE, REQUEST_VOTE, TIMEOUT_NOW};
-use squall::replica::{Bug, Role};
-use squall::report::Judges;
-use squall::rng::{Stream, below};
-use squall::rpc::store::encode_operation;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Observer, Operation, Record};
-use squall::world::World;
+use squall_core::ids::{Index, NodeId, Term};
+use squall_core::plan::Plan;
+use squall_core::raft::RaftSoftware;
+use squall_core::raft::message::{APPEND_ENTRIES, INSTALL_SNAPSHOT, PRE_VOTE, REQUEST_VOTE, TIMEOUT_NOW};
+use squall_core::replica::{Bug, Role};
+use squall_core::rng::{Stream, below};
+use squall_core::rpc::store::encode_operation;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Operation, Record};
+use squall_core::world::World;
+use squall_judges::report::Judges;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -48,7 +48,7 @@ impl Setting {
             r#"(format: 1, name: "lab", duration: "10m", cluster: (voters: {servers}, raft: ({switches} {raft})),
                 network: ({network}))"#
         );
-        match squall::scenario::read(&text) {
+        match squall_language::scenario::read(&text) {
             Ok((mut plan, _)) => {
                 plan.cluster.raft.bug = self.bug;
                 plan

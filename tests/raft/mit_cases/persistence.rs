@@ -1,9 +1,9 @@
 //! Persistence across crashes, also in storms (part C of the lab).
 
 use super::lab::{ELECTION, Lab, Setting, UNRELIABLE};
-use squall::ids::{Index, NodeId, Term};
-use squall::replica::Bug;
-use squall::time::Duration;
+use squall_core::ids::{Index, NodeId, Term};
+use squall_core::replica::Bug;
+use squall_core::time::Duration;
 
 /// The network of the lab at its worst: most messages are quick, some take two seconds.
 const LONG_REORDERING: &str =

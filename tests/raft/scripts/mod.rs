@@ -42,16 +42,16 @@
 use super::cluster;
 use cluster::{Cluster, Frame, Node, describe, describe_entries, describe_members, options};
 use goldenscript::{Argument, Command, Context};
-use squall::ids::{Index, NodeId, Term};
-use squall::raft::message::{
+use squall_core::ids::{Index, NodeId, Term};
+use squall_core::raft::message::{
     AppendEntries, AppendEntriesReply, Contact, ContactReply, InstallSnapshot, InstallSnapshotReply, Message,
     Outcome, PreVote, PreVoteReply, ReadIndex, ReadIndexReply, RequestVote, RequestVoteReply, TimeoutNow,
 };
-use squall::replica::{
+use squall_core::replica::{
     Base, Bug, Change, Changes, Entries, Entry, EntryKind, HardState, Input, Members, ReadBy, Reads, Role,
     Snapshot,
 };
-use squall::time::Duration;
+use squall_core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::fmt::Write as _;

@@ -1,7 +1,7 @@
 //! The scenario language by example: valid files read and write back, and invalid ones are explained.
 
 use crate::common;
-use squall::scenario::{Errors, Warning, read, read_profile, read_study, write};
+use squall_language::scenario::{Errors, Warning, read, read_profile, read_study, write};
 use std::fs;
 use std::path::{Path, PathBuf};
 

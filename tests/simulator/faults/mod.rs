@@ -4,17 +4,17 @@ mod random;
 
 use crate::common;
 use common::{loaded, plan, records, run};
-use squall::fuzz::Resolver;
-use squall::ids::{Address, Index, NodeId, NodeSet, Term};
-use squall::plan::{
+use squall_core::ids::{Address, Index, NodeId, NodeSet, Term};
+use squall_core::plan::{
     Action, Cpu, Edge, End, Fault, Lanes, Logs, Milestone, Name, Plan, Settle, Shape, Start, Storm, Target,
     WhenFull,
 };
-use squall::replica::Role;
-use squall::report::Judges;
-use squall::rng::{Distribution, Stream, below};
-use squall::time::{Duration, Time};
-use squall::trace::{ActionKind, Body, FaultSource, Loss, Record};
+use squall_core::replica::Role;
+use squall_core::rng::{Distribution, Stream, below};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Body, FaultSource, Loss, Record};
+use squall_fuzzer::fuzz::Resolver;
+use squall_judges::report::Judges;
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 

@@ -4,12 +4,12 @@
 mod table;
 
 use crate::common::{plan, records, report};
-use squall::fuzz::Resolver;
-use squall::plan::Plan;
-use squall::raft::RaftSoftware;
-use squall::report::{Judgement, Report};
-use squall::trace::{Body, MembersPart, Outcome};
-use squall::world::World;
+use squall_core::plan::Plan;
+use squall_core::raft::RaftSoftware;
+use squall_core::trace::{Body, MembersPart, Outcome};
+use squall_core::world::World;
+use squall_fuzzer::fuzz::Resolver;
+use squall_judges::report::{Judgement, Report};
 use std::collections::BTreeMap;
 
 /// Ten seconds of three voters under load, of which n1 leads first. The plan has to read back from its own
@@ -24,7 +24,7 @@ fn situation(cluster: &str, faults: &str, expect: &str) -> Plan {
 
 fn read_back(text: &str) -> Plan {
     let read = plan(text);
-    assert_eq!(plan(&squall::scenario::write(&read)), read);
+    assert_eq!(plan(&squall_language::scenario::write(&read)), read);
     read
 }
 
@@ -288,7 +288,7 @@ fn votes_that_wait_behind_a_blocking_flush_wait_for_the_disk() {
         (at: "2s", for: "100ms", do: Crash(Leader))"#;
     let report = shows("disk: (blocking: true)", slow, "");
     let longest = report.elections.iter().max_by_key(|election| election.vacant).expect("an election");
-    assert_eq!(longest.why.cause, squall::report::Cause::DiskStalled, "{:?}", longest.why.shares);
+    assert_eq!(longest.why.cause, squall_judges::report::Cause::DiskStalled, "{:?}", longest.why.shares);
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn only_a_leader_with_a_quorum_of_its_own_is_a_rival() {
     assert_eq!(rivals(forced), [(1, 10_000_000_000)]);
     assert_eq!(rivals(&format!(r#"{forced}, (at: "5s", do: Crash(Node(2)))"#)), [(1, 5_000_000_000)]);
     let in_json = |faults: &str| {
-        let run = squall::report::json::element(&report(&situation("", faults, ""), 0));
+        let run = squall::internal::json::element(&report(&situation("", faults, ""), 0));
         run.parse::<serde_json::Value>().expect("JSON").get("rivals").cloned()
     };
     let rival = &in_json(forced).expect("rivals")[0];
@@ -401,7 +401,7 @@ fn storms_break_no_rule_that_is_owed() {
         if seed % 9 == 0 {
             let mut resolver = Resolver::default();
             let digest = World::new(&plan, &RaftSoftware, seed, &mut resolver).run().digest;
-            let script = read_back(&squall::scenario::write(&resolver.script(&plan, seed)));
+            let script = read_back(&squall_language::scenario::write(&resolver.script(&plan, seed)));
             assert_eq!(World::new(&script, &RaftSoftware, seed, Resolver::default()).run().digest, digest);
         }
     }
@@ -412,7 +412,7 @@ fn local_reads_are_warned_of_only_with_clients() {
     for (clients, warnings) in [("", 0), ("clients: (count: 1)", 1)] {
         let cluster = "cluster: (voters: 3, raft: (read: Local))";
         let text = format!(r#"(format: 1, name: "test", duration: "10s", {cluster}, {clients})"#);
-        assert_eq!(squall::scenario::read(&text).expect("a scenario").1.len(), warnings);
+        assert_eq!(squall_language::scenario::read(&text).expect("a scenario").1.len(), warnings);
     }
 }
 
@@ -420,9 +420,9 @@ fn local_reads_are_warned_of_only_with_clients() {
 fn records_stand_under_the_violation_that_they_led_to() {
     let faults = r#"(at: "2s", for: "2s", do: DiskStall(Nodes([2, 3]))),
         (at: "3s", for: "1s", do: Crash(Nodes([2, 3]))), (at: "3s", do: Crash(Node(1)))"#;
-    let report = squall::runner::find(&situation("bug: AckBeforeFlush", faults, "")).report;
-    let form = squall::report::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-    let text = squall::report::text::render_brief(&report, &form);
+    let report = squall_fuzzer::runner::find(&situation("bug: AckBeforeFlush", faults, "")).report;
+    let form = squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+    let text = squall::internal::text::render_brief(&report, &form);
     let places = ["of durable commit", "n1 knows entry", "of leader completeness"].map(|it| text.find(it));
     assert!(places[0].is_some() && places.is_sorted(), "{text}");
 }

@@ -2,8 +2,8 @@
 
 use super::read_back;
 use crate::common::path;
-use squall::plan::Plan;
-use squall::report::Judgement;
+use squall_core::plan::Plan;
+use squall_judges::report::Judgement;
 use std::collections::BTreeMap;
 use std::fs;
 
@@ -82,36 +82,43 @@ fn run_block(name: &str) {
 
 /// What a scenario does instead of what a line of the table says, if anything.
 fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
-    if let Err(errors) = squall::scenario::read(text) {
+    if let Err(errors) = squall_language::scenario::read(text) {
         return Some(errors.render("test", text, false))
             .filter(|found| key != "error" || !found.contains(wanted));
     }
     let plan = read_back(text);
-    (0..3).map(|seed| squall::runner::extended_report(&Plan { seed, ..plan.clone() })).find_map(|report| {
-        if key == "expect" {
-            let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
-            let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
-            return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
-        }
-        if key == "fails" {
-            return report
-                .expectations
+    (0..3).map(|seed| squall_fuzzer::runner::extended_report(&Plan { seed, ..plan.clone() })).find_map(
+        |report| {
+            if key == "expect" {
+                let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
+                let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
+                return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
+            }
+            if key == "fails" {
+                return report
+                    .expectations
+                    .iter()
+                    .find(|it| it.verdict != Judgement::Failed)
+                    .map(|it| format!("{}: {}", it.text, it.why));
+            }
+            if key == "report" {
+                let form =
+                    squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+                let text = squall::internal::text::brief(&report, &form);
+                return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
+                    .filter(|found| !found.contains(wanted));
+            }
+            let faults = |place| {
+                Some(report.outage_faults(place).join(", "))
+                    .filter(|it| !it.is_empty())
+                    .unwrap_or("none".into())
+            };
+            let outages = report
+                .outages
                 .iter()
-                .find(|it| it.verdict != Judgement::Failed)
-                .map(|it| format!("{}: {}", it.text, it.why));
-        }
-        if key == "report" {
-            let form =
-                squall::report::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-            let text = squall::report::text::brief(&report, &form);
-            return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
-                .filter(|found| !found.contains(wanted));
-        }
-        let faults = |place| {
-            Some(report.outage_faults(place).join(", ")).filter(|it| !it.is_empty()).unwrap_or("none".into())
-        };
-        let outages =
-            report.outages.iter().enumerate().map(|(place, it)| format!("{} ({})", it.why, faults(place)));
-        Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
-    })
+                .enumerate()
+                .map(|(place, it)| format!("{} ({})", it.why, faults(place)));
+            Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
+        },
+    )
 }

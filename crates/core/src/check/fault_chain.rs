@@ -142,7 +142,6 @@ impl Trail {
 
     /// Lets the target build upon these records, which have produced the state of its check. The chain can
     /// then lead to the fault that made one of those calls fail.
-    #[doc(hidden)]
     pub fn rest_on(&mut self, evidence: &[RecordId]) {
         let mut earlier = evidence.iter().filter(|record| **record < self.target);
         if let Some((failure, reason)) =

@@ -3,7 +3,9 @@
 //! Whoever needs the nodes, terms or entries of a mistake asks for its [`Facts`], and never reads a sentence.
 
 mod facts;
+#[expect(missing_docs, reason = "the names of its fields say enough")]
 mod model_state;
+#[expect(missing_docs, reason = "the names of its fields say enough")]
 mod table;
 
 pub(super) use facts::in_words;
@@ -35,13 +37,11 @@ pub struct Mistake {
 
 impl Mistake {
     /// The mistake in this record.
-    #[doc(hidden)]
     pub const fn new((record, time): (RecordId, Time), what: Wrong) -> Self {
         Self { what, record, time, step: record, evidence: Vec::new(), models: Vec::new() }
     }
 
     /// Whether a safety property is violated, and not just put at risk.
-    #[doc(hidden)]
     pub const fn does_harm(&self) -> bool {
         matches!(self.what.weight(), Weight::Harm | Weight::Breach)
     }

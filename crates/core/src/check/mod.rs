@@ -47,14 +47,12 @@ mod finding;
 mod inquiry;
 mod linearizability;
 mod log_matching;
-#[doc(hidden)]
 pub mod mistake;
 #[cfg(test)]
 mod model;
 mod one_vote;
 mod operations;
 mod own_rules;
-#[doc(hidden)]
 pub mod script;
 mod snapshots;
 mod steps;
@@ -63,10 +61,8 @@ mod term_and_vote;
 mod tests;
 mod written_members;
 
-#[doc(hidden)]
 pub use fault_chain::{Chain, Trail};
 pub use finding::{Check, Property, Verdict, Violation};
-#[doc(hidden)]
 pub use inquiry::Inquiry;
 
 use crate::ids::{Epoch, Index, NodeId, RecordId, Term};
@@ -148,7 +144,6 @@ impl Checkers {
     }
 
     /// The nodes after the records up to here.
-    #[doc(hidden)]
     #[inline]
     pub const fn view(&self) -> &View {
         &self.view
@@ -156,26 +151,22 @@ impl Checkers {
 
     /// Judges single steps too, which needs the [payloads](Observer::payload) of messages. Unless
     /// `by_paper`, only the [promises of options](Self::hold_to) count.
-    #[doc(hidden)]
     pub fn judge_steps(&mut self, by_paper: bool) {
         self.steps.follow_messages(self.view.nodes.len());
         self.findings.is_strict = by_paper;
     }
 
     /// Whether single steps are still judged. That ends once the records don't show all that a node knows.
-    #[doc(hidden)]
     pub const fn judges_steps(&self) -> bool {
         self.steps.follows_messages()
     }
 
     /// Holds the steps of a node to the promises of these options from now on, or to none.
-    #[doc(hidden)]
     pub fn hold_to(&mut self, node: NodeId, options: Option<Options>) {
         self.steps.hold_to(node, options);
     }
 
     /// Says how fast each node's clock is at first, in parts per million; 0 where the list ends.
-    #[doc(hidden)]
     pub fn set_clocks(&mut self, drifts_ppm: &[i32]) {
         for (node, ppm) in (1..).map(NodeId).zip(drifts_ppm) {
             self.steps.set_clock(node, *ppm);
@@ -183,7 +174,6 @@ impl Checkers {
     }
 
     /// Adds a mistake that another judge has found at this record, with the state of its models.
-    #[doc(hidden)]
     pub fn accuse(&mut self, record: &Record, what: Wrong, models: Vec<ModelState>) {
         self.findings.add(Mistake { models, ..Mistake::new((record.id, record.time), what) });
     }
@@ -210,7 +200,6 @@ impl Checkers {
     }
 
     /// The facts behind the verdict on the rule of this name, if it is violated.
-    #[doc(hidden)]
     pub fn mistake(&self, rule: &str) -> Option<Mistake> {
         self.final_findings().first_against(rule).or(self.own_rules.first_against(rule)).cloned()
     }

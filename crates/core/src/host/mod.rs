@@ -52,7 +52,6 @@ use log::Log;
 use process::Process;
 
 /// Settings shared by all hosts of a cluster.
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
 pub struct Setup<'s> {
     /// The implementation of Raft.
     pub software: &'s dyn Software,
@@ -90,7 +89,6 @@ pub struct Setup<'s> {
 /// - The epoch rises with each boot.
 /// - `backlog` holds messages only while the process is paused or blocked. With a `cpu` they wait in its
 ///   inbox instead.
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
 pub struct Host {
     id: NodeId,
     clock: Clock,

@@ -21,7 +21,6 @@ mod wire;
 pub use alter::alter;
 pub use frame_faults::FaultEffects;
 /// The earlier name.
-#[doc(hidden)]
 pub use frame_faults::FaultEffects as Plight;
 pub use frames::{Frame, Frames, Slot};
 pub use wire::{Outgoing, Payload, Wire};

@@ -435,7 +435,6 @@ impl Action {
     }
 
     /// Its links, if it affects single messages.
-    #[deprecated(note = "use `hits_mut`, which covers all actions")]
     pub const fn links_of_frames(&mut self) -> Option<&mut Shape> {
         match self {
             Self::Lose { links, .. }

@@ -186,7 +186,6 @@ impl Expectation {
     }
 
     /// Whether it states the trouble that a scenario shows. Any cure makes such a one fail.
-    #[doc(hidden)]
     pub const fn demands_trouble(self) -> bool {
         use Expectation::{Availability, AvailabilityFor, Count, Downtime, Lag, Latency, LeaderChanges};
         match self {
@@ -201,7 +200,6 @@ impl Expectation {
     }
 
     /// The moments that it names.
-    #[doc(hidden)]
     pub fn moments_mut(&mut self) -> Vec<&mut Moment> {
         match self {
             Self::Returns { after, to: Some(goodput), .. } => vec![after, &mut goodput.before],
@@ -211,7 +209,6 @@ impl Expectation {
     }
 
     /// The time that it is about, if it names one.
-    #[doc(hidden)]
     pub const fn span_mut(&mut self) -> Option<&mut Span> {
         match self {
             Self::Progress { during }
@@ -229,7 +226,6 @@ impl Expectation {
     }
 
     /// Whether it leaves reads out.
-    #[doc(hidden)]
     pub const fn counts_only_writes(self) -> bool {
         matches!(self, Self::Downtime { clients: Some(clients), .. } if clients.is_only_writes())
     }

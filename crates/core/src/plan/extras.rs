@@ -65,7 +65,6 @@ pub struct Extras {
     /// The rules for single steps that are judged too. They don't affect a run.
     pub strict: Strict,
     /// What the expectations take for granted. If one of these does not hold, they are all waived.
-    #[doc(hidden)]
     pub premises: Vec<Premise>,
     /// What the expectations demand, in words such as "a leader has to be elected". It does not affect a run.
     pub demand: Option<String>,
@@ -78,7 +77,6 @@ pub struct Extras {
 }
 
 /// The assumption that some nodes are in a state throughout a period.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Premise {
@@ -237,7 +235,6 @@ impl GroupName {
     }
 
     /// The `clients` of a `Downtime` that counts only the writes of this group, or else of all clients.
-    #[doc(hidden)]
     pub const fn writes_of(group: Option<Self>) -> Self {
         match group {
             Some(Self { name, .. }) => Self { name, selects: Selection::WritesOfGroup },
@@ -246,13 +243,11 @@ impl GroupName {
     }
 
     /// Whether it stands only for writes.
-    #[doc(hidden)]
     pub const fn is_only_writes(self) -> bool {
         !matches!(self.selects, Selection::Group)
     }
 
     /// The group with all its operations; `None` for all clients.
-    #[doc(hidden)]
     pub const fn whole_group(self) -> Option<Self> {
         match self.selects {
             Selection::WritesOfAll => None,
@@ -322,7 +317,6 @@ impl Plan {
     }
 
     /// Whether it breaks a rule of Raft on purpose, by a planted bug or by votes that ignore logs.
-    #[doc(hidden)]
     pub const fn breaks_raft(&self) -> bool {
         self.cluster.raft.bug.is_some() || self.extras.raft.vote_ignores_logs
     }
@@ -343,7 +337,6 @@ impl Plan {
     }
 
     /// Undoes whatever [breaks a rule of Raft](Self::breaks_raft) on purpose.
-    #[doc(hidden)]
     pub const fn restore_raft(&mut self) {
         self.cluster.raft.bug = None;
         self.extras.raft.vote_ignores_logs = false;

@@ -9,7 +9,6 @@ use crate::rng::Rate;
 use std::fmt;
 
 /// Why a fault or a defence can have no effect.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Lack {

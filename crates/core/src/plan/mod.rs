@@ -8,7 +8,6 @@ mod faults;
 mod frame_faults;
 mod implementation;
 mod lacks;
-#[doc(hidden)]
 pub mod plain;
 mod profile;
 mod study;
@@ -22,13 +21,11 @@ pub use crate::replica::{DiskPart, NodeState, StateCosts, System};
 pub use action::{Action, Hits};
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};
-#[doc(hidden)]
 pub use extras::Premise;
 pub use extras::{ClientGroup, Extras, GroupName, Machine, MeasuredFlushes, Overrides, Request, Strict};
 pub use faults::{Core, End, Fault, Milestone, Settle, Start, Storm};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::{Guest, Implementation};
-#[doc(hidden)]
 pub use lacks::Lack;
 pub use profile::{
     Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,

@@ -35,7 +35,6 @@ impl Transport {
 
 impl Plan {
     /// Whether any link loses messages or packets without a fault.
-    #[doc(hidden)]
     pub fn has_lossy_link(&self) -> bool {
         self.link_models().any(|link| link.loss != Rate::ZERO)
     }

@@ -144,7 +144,6 @@ pub struct StormTrigger {
 
 impl Plan {
     /// The events that its faults and storms wait for, each with the state that its node has to be in.
-    #[doc(hidden)]
     pub fn conditions(&self) -> impl Iterator<Item = (Trigger, Option<NodeState>)> {
         let scripted =
             self.faults.iter().flat_map(Fault::milestones).filter_map(|milestone| match milestone {
@@ -155,7 +154,6 @@ impl Plan {
     }
 
     /// The events that its faults and storms wait for.
-    #[doc(hidden)]
     pub fn triggers(&self) -> impl Iterator<Item = Trigger> {
         self.conditions().map(|(event, _)| event)
     }

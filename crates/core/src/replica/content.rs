@@ -27,7 +27,6 @@ pub enum Content {
     /// A snapshot up to this entry, or a chunk of it.
     Snapshot(Index),
     /// A leader lets a follower answer reads once it has applied this entry.
-    #[doc(hidden)]
     ReadIndex(Index),
 }
 

@@ -18,7 +18,6 @@ pub struct Hidden {
 
 impl Hidden {
     /// Leaves a rule unjudged that the software is known to break, so that other findings can show.
-    #[doc(hidden)]
     pub const fn set_aside(&mut self, property: Property) {
         self.aside |= 1 << property as u32;
     }
@@ -104,13 +103,11 @@ pub enum Topic {
     ReadsByLease,
     /// A message waits for its turn at a serial sender, which leaves no record. The host notes this by
     /// itself.
-    #[doc(hidden)]
     #[non_exhaustive]
     Queued {
         /// The receiver.
         to: NodeId,
     },
     /// The calls that led to the panic in this step.
-    #[doc(hidden)]
     Traceback,
 }

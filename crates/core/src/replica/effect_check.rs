@@ -25,7 +25,6 @@ impl EffectCheck {
     pub const IMPOSSIBLE: &str = "an impossible effect";
 
     /// The first words of the message with which a run is [given up](Self::give_up).
-    #[doc(hidden)]
     pub const UNSUPPORTED: &str = "Squall does not simulate what";
 
     /// Why a deadline is impossible that has already passed after a wake.
@@ -68,7 +67,6 @@ impl EffectCheck {
 
     /// Ends the run in the same way, because a node does what its adapter can't simulate.
     #[cold]
-    #[doc(hidden)]
     pub fn give_up(node: NodeId, what: &str) -> ! {
         std::panic::resume_unwind(Box::new(format!("{} {node} does: {what}", Self::UNSUPPORTED)))
     }

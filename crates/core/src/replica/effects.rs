@@ -279,7 +279,6 @@ impl Effects {
 
     /// Says whether the replica is in a call that blocks, such as a sync. Messages then wait outside, unless
     /// the node has a `cpu` with an inbox. Other inputs still come. Kept from step to step.
-    #[doc(hidden)]
     pub fn set_blocked(&mut self, is_blocked: bool) {
         self.is_blocked = is_blocked;
     }

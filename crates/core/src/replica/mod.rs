@@ -61,12 +61,10 @@ mod system;
 mod votes;
 
 pub(crate) use checked::checked;
-#[doc(hidden)]
 pub use connection::{Arrival, Connection, Mark};
 pub use content::Content;
 pub use declarations::{Hidden, Rule, Topic};
 pub use disk_part::DiskPart;
-#[doc(hidden)]
 pub use effect_check::EffectCheck;
 pub use effects::{Bytes, Effect, Effects, NoTransfer, ReadRight, TransferStep, Write};
 pub use entry::{Entries, Entry, EntryKind};
@@ -77,7 +75,6 @@ pub use members::{Abort, Change, ChangeStep, Changes, Members, Membership, NoCha
 pub use node_state::NodeState;
 pub use numbers::numbers;
 /// The earlier name.
-#[doc(hidden)]
 pub use options::Quirks as Variations;
 pub use options::{Bug, Flow, Options, Quirks, ReadBy, Reads, StateCosts};
 pub use system::System;
@@ -202,20 +199,17 @@ pub trait Software {
     /// Whether its nodes talk over connections, such as those of TCP. No message between two nodes then
     /// overtakes another or arrives twice. Its replicas learn of breaks from a
     /// [`Connection`] for each peer.
-    #[doc(hidden)]
     fn uses_connections(&self) -> bool {
         false
     }
 
     /// Whether messages of this kind have a second connection, so that they don't wait behind long ones.
-    #[doc(hidden)]
     fn is_urgent(&self, _kind: u8) -> bool {
         false
     }
 
     /// Whether the host has to refuse impossible effects. Squall's own adapters do without that, and modules
     /// and processes are checked while their effects are decoded.
-    #[doc(hidden)]
     fn needs_effect_check(&self) -> bool {
         true
     }
@@ -309,7 +303,6 @@ pub trait Replica {
     fn obey(&mut self, _now: LocalTime, _order: Order) {}
 
     /// Whether this is [`Silent`], which runs none of the software's code.
-    #[doc(hidden)]
     fn is_stand_in(&self) -> bool {
         false
     }

@@ -69,7 +69,6 @@ impl System {
 
     /// Whether two members exchange messages if either can dial the other. In `rafthttp` a member reads from
     /// streams that it has opened, and sends by a pipeline of its own to a peer that has opened none.
-    #[doc(hidden)]
     pub const fn dials_both_ways(self) -> bool {
         matches!(self, Self::Etcd | Self::Pd)
     }
@@ -80,13 +79,11 @@ impl System {
     }
 
     /// Whether a leader transfers its leadership when it is stopped.
-    #[doc(hidden)]
     pub const fn hands_over(self) -> bool {
         !matches!(self, Self::Consul | Self::Nomad)
     }
 
     /// How long a new leader waits for every member to answer before it serves clients.
-    #[doc(hidden)]
     pub fn roll_call(self) -> Option<Duration> {
         // `establishLeadership` calls `Start` of raft-autopilot, whose first update has this time limit.
         (self == Self::Nomad).then(|| Duration::from_secs(1))

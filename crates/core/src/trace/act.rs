@@ -7,11 +7,10 @@
 macro_rules! acts {
     ($($(#[$about:meta])* $act:ident = $key:literal, $noun:literal, $fate:literal;)*) => {
         /// Something that a fault or a defence does.
-        #[doc(hidden)]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum Act {
-            $($(#[$about])* $act,)*
+            $(#[doc = concat!("Counted as `", $key, "`.")] $(#[$about])* $act,)*
         }
 
         impl Act {

@@ -3,7 +3,6 @@
 use crate::ids::{NodeId, OperationId};
 
 /// A change of the work that waits at a node or a client. It is no part of the digest.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Backlog {

@@ -16,19 +16,17 @@ mod hindrance;
 mod note;
 mod parts;
 mod record;
+#[expect(missing_docs, reason = "the names of its fields say enough")]
 mod stimulus;
 mod text;
 
 pub use crate::action_kind::ActionKind;
-#[doc(hidden)]
 pub use crate::action_kind::{DataLeft, Hindered};
 // These were released here, before they asked the view.
 #[doc(inline)]
 pub use crate::check::{Chain, Trail};
 pub use crate::ids::intern::kept;
-#[doc(hidden)]
 pub use act::Act;
-#[doc(hidden)]
 pub use backlog::Backlog;
 pub use body::Body;
 pub use cause_chain::{Causes, Story};
@@ -42,7 +40,6 @@ pub use parts::{
     Operation, Outcome, Rejection, StopReason,
 };
 pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST, Record};
-#[doc(hidden)]
 pub use stimulus::{Purpose, Setback, Stimulus};
 
 use crate::ids::{Address, NodeId, RecordId};
@@ -59,13 +56,11 @@ pub trait Observer {
     fn observe(&mut self, record: &Record);
 
     /// More or less work waits at a node or a client.
-    #[doc(hidden)]
     #[inline(always)]
     fn backlog(&mut self, _time: Time, _backlog: Backlog) {}
 
     /// A defence of a node or a client has something to react to. An observer that forwards records to the
     /// judges has to forward this too, or they don't check the defences.
-    #[doc(hidden)]
     #[inline(always)]
     fn stimulated(&mut self, _time: Time, _at: Address, _stimulus: &Stimulus<'_>) {}
 
@@ -80,7 +75,6 @@ pub trait Observer {
 
     /// A fault or a defence has done something on this link that has no record. An observer that forwards
     /// records to the judges has to forward this too, or reports call such a fault or defence idle.
-    #[doc(hidden)]
     fn acted(&mut self, _act: Act, _from: Address, _to: Address) {}
 
     /// A replica has made a note. An observer that forwards records to the judges has to forward this too, or

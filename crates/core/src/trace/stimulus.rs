@@ -9,7 +9,6 @@ use crate::time::Time;
 /// Something that a defence or a state machine has to react to. It is no part of the digest.
 ///
 /// The caller of a defence reports it, so a defence that does nothing can't hide that it was asked.
-#[doc(hidden)]
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub enum Stimulus<'a> {
@@ -52,7 +51,6 @@ pub enum Stimulus<'a> {
 }
 
 /// What a client sends a request for.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Purpose {
     Operation(OperationId),
@@ -61,7 +59,6 @@ pub enum Purpose {
 }
 
 /// How the attempt of a client has failed.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Setback {
     /// The request was refused, perhaps with a hint at a node that is worth asking.

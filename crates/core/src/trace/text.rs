@@ -56,7 +56,6 @@ impl Body {
     }
 
     /// The same without hashes.
-    #[doc(hidden)]
     pub fn line_without_hashes(&self, name: &dyn Fn(u8) -> String) -> String {
         match *self {
             Self::Delivered { call, bytes, .. } | Self::Sent { call, bytes, .. } => {
@@ -67,7 +66,6 @@ impl Body {
     }
 
     /// The same without the call and the length of a message, too.
-    #[doc(hidden)]
     #[expect(clippy::too_many_lines, reason = "one flat match over all bodies")]
     pub fn gist(&self, name: &dyn Fn(u8) -> String) -> String {
         match *self {

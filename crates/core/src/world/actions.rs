@@ -10,7 +10,6 @@ use crate::replica::{Change, Order, Voters};
 use crate::trace::{ActionKind, Body, Channel, Impact, Loss, Observer, Origin};
 
 /// The kind of an action, as in records.
-#[deprecated(note = "use `Action::kind`")]
 pub const fn kind(action: &Action) -> ActionKind {
     action.kind()
 }

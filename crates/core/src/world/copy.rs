@@ -43,7 +43,6 @@ impl<'p, O> World<'p, O> {
 
     /// Goes on by another plan. It may differ only in the nodes that faults hit which have not begun, and in
     /// the core for which the run is yet to settle.
-    #[doc(hidden)]
     pub fn go_on_as(&mut self, plan: &'p Plan) {
         assert_eq!(plan.faults.len(), self.plan.faults.len(), "the plans have the same faults");
         self.plan = plan;

@@ -47,10 +47,8 @@ mod tcp;
 mod view;
 mod withholding;
 
-#[doc(hidden)]
 pub use actions::kind;
 pub use counterfactuals::Remedy;
-#[doc(hidden)]
 pub use pulse::Pulse;
 pub use view::View;
 

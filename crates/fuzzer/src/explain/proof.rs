@@ -99,15 +99,12 @@ pub struct Proven {
     /// For how much of its period the harm remains without the fault, and without those that it needs.
     pub remains: Duration,
     /// The same without this fault alone.
-    #[doc(hidden)]
     pub remains_alone: Duration,
     /// What gets better without the fault.
-    #[doc(hidden)]
     pub relief: Relief,
 }
 
 /// What gets better without a fault.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relief {
     /// The harm is shorter, if anything.
@@ -162,7 +159,6 @@ impl<'a> Prover<'a> {
     /// Makes a proof, and takes the cost of its runs from `events`. Returns none if they run out first. The
     /// cost has to be counted: without a fault that kept it down, a cluster may do a hundred times the work.
     /// It also returns none if a run was [given up](Self::given_up), since that proves nothing.
-    #[doc(hidden)]
     pub fn within<T>(&mut self, events: &mut u64, prove: impl FnOnce(&mut Self) -> T) -> Option<T> {
         self.allowance = *events;
         (self.has_run_out, self.given_up) = (false, None);
@@ -172,14 +168,12 @@ impl<'a> Prover<'a> {
     }
 
     /// Why Squall had to give up a run that the last proof needed, if it did.
-    #[doc(hidden)]
     pub fn given_up(&self) -> Option<&str> {
         self.given_up.as_deref()
     }
 
     /// Takes over the results of another prover for the same run, if its runs are at least as long. A fault
     /// that is blamed for several harms then needs its runs only once.
-    #[doc(hidden)]
     pub fn learn_from(&mut self, other: &Self) {
         if other.end < self.end {
             return;
@@ -283,7 +277,6 @@ impl<'a> Prover<'a> {
     }
 
     /// The later fault that does the same kind of harm in the run without this one, and when that begins.
-    #[doc(hidden)]
     pub fn stand_in(&mut self, harm: Harm, suspect: &Suspect) -> Option<(Suspect, Time)> {
         let kind = if self.is_leaderless(harm) { Kind::Leaderless } else { harm.kind };
         let soon = (harm.period.0, shifted(harm.period.1, self.plan.cluster.raft.election_timeout.1));

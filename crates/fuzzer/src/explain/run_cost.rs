@@ -29,7 +29,6 @@ const EVENTS_PER_FAULT: u64 = 20;
 const BYTES_PER_EVENT: u64 = 512;
 
 /// The cost of the run of this report, in usual events.
-#[doc(hidden)]
 pub fn weighted_events(plan: &Plan, report: &Report) -> u64 {
     let end = report.simulated.nanos();
     let lengths =
@@ -46,7 +45,6 @@ pub fn weighted_events(plan: &Plan, report: &Report) -> u64 {
 }
 
 /// The cost of a run with these counters, in usual events of Squall's Raft; at least 1.
-#[doc(hidden)]
 pub fn cost_of_run(plan: &Plan, counters: &Counters) -> u64 {
     let is_slow = match plan.cluster.implementation {
         Implementation::Guest(guest) => adapters::usual() != Some(guest.name),

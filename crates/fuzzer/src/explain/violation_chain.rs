@@ -50,10 +50,8 @@ pub struct Decisive {
     /// Whether it concerns the violation. If not, it is merely the last mistake that was seen.
     pub linked: bool,
     /// The nodes that it is about, first the one that erred.
-    #[doc(hidden)]
     pub nodes: Vec<NodeId>,
     /// What the check knew when the mistake showed.
-    #[doc(hidden)]
     pub models: Vec<ModelState>,
 }
 
@@ -119,7 +117,6 @@ fn panicked_over(broken: &BrokenRule) -> Option<(RecordId, Wrong)> {
 }
 
 /// The facts of a violation of the rule `check`; none for a run that broke off. Takes one more run.
-#[doc(hidden)]
 pub fn mistake_of(plan: &Plan, check: &str, violation: &Violation) -> Option<Mistake> {
     Examiners::after_run(plan, violation).judges.checkers_mut().mistake(check)
 }

@@ -91,10 +91,8 @@ pub struct RandomRun {
     /// Its coverage, if recorded.
     pub coverage: Option<Coverage>,
     /// The points of coverage that show which features took effect, and those that its duty reached.
-    #[doc(hidden)]
     pub effects: Vec<Point>,
     /// The checks whose premises did not hold.
-    #[doc(hidden)]
     pub unjudged: Vec<Unjudged>,
 }
 
@@ -186,7 +184,6 @@ impl<'a> Hunt<'a> {
 
     /// The names of the features and kinds of fault that the profile draws, but that took no effect in runs
     /// with these points.
-    #[doc(hidden)]
     pub fn untested(&self, reached: &BTreeSet<Point>) -> Vec<&'static str> {
         let plans: Vec<Plan> = (0..SAMPLE).map(|seed| fit(draw(self.profile, seed), self.software)).collect();
         let mut names = Vec::new();
@@ -207,7 +204,6 @@ impl<'a> Hunt<'a> {
     }
 
     /// Whether a seed gets a second run, which tests a duty.
-    #[doc(hidden)]
     pub const fn has_duty(seed: u64) -> bool {
         seed % DUTY_EVERY == 1
     }

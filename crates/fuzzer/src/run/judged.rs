@@ -73,7 +73,6 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Adds an observer, if there is one.
-    #[doc(hidden)]
     pub fn maybe_observed_by(self, observer: Option<&'run mut impl Observer>) -> Self {
         match observer {
             Some(observer) => self.observed_by(observer),
@@ -82,7 +81,6 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Saves the time for the digest. The digest in the report then means nothing.
-    #[doc(hidden)]
     pub fn without_digest(self) -> Self {
         Self { has_digest: false, ..self }
     }
@@ -97,7 +95,6 @@ impl<'plan, 'run> Run<'plan, 'run> {
 
     /// Makes the run with these judges, which were made for its plan and have seen no records. It counts
     /// as one of many, so it may pass with a part untested.
-    #[doc(hidden)]
     pub fn judge_with(mut self, mut judges: Judges) -> JudgedRun<'plan> {
         let default = Options::default();
         let options = self.options.unwrap_or(&default);
@@ -116,10 +113,8 @@ impl<'plan, 'run> Run<'plan, 'run> {
 /// | [`JudgedRun::with_evidence`] | the records before a broken rule | a run, if a rule was broken |
 pub struct JudgedRun<'plan> {
     /// The judges, which have seen the whole run.
-    #[doc(hidden)]
     pub judges: Judges,
     /// How the run ended. The caller may add what only it knows, such as the scenario's file.
-    #[doc(hidden)]
     pub outcome: Outcome,
     plan: Cow<'plan, Plan>,
     /// The options with which the run is repeated.
@@ -211,7 +206,6 @@ impl<'plan> JudgedRun<'plan> {
     }
 
     /// [`Self::extended_report`] from a bare report of this run, which the caller has added to.
-    #[doc(hidden)]
     pub fn extend(&self, report: Report) -> ExtendedReport {
         extend(report, &self.plan, &self.judges, &self.options)
     }

@@ -26,7 +26,6 @@ static IS_PLAIN: AtomicBool = AtomicBool::new(false);
 
 impl Progress {
     /// Makes all later progress of this process do without escape codes.
-    #[doc(hidden)]
     pub fn forbid_escape_codes() {
         IS_PLAIN.store(true, Ordering::Relaxed);
     }
@@ -48,7 +47,6 @@ impl Progress {
     }
 
     /// The same for one of several stages, whose title says what the runs are for.
-    #[doc(hidden)]
     pub fn of_stage(title: &str, count: u64) -> Self {
         let progress = Self::of_runs(count);
         progress.bar.set_prefix(format!("{title} "));
@@ -56,7 +54,6 @@ impl Progress {
     }
 
     /// A line for a stage whose number of runs is not known beforehand.
-    #[doc(hidden)]
     pub fn of_search(title: &str) -> Self {
         let progress =
             Self::ticking(0, "runs", "{spinner} {prefix}: {human_pos} runs, {rate}, for {elapsed}");
@@ -86,7 +83,6 @@ impl Progress {
 
     /// A line for work whose steps can't be counted, such as "proving the causes". It appears only once the
     /// work keeps the user waiting.
-    #[doc(hidden)]
     pub fn of_wait(work: &'static str) -> Self {
         let progress = Self::new(0, "", "");
         let line = move |state: &ProgressState, out: &mut dyn std::fmt::Write| {

@@ -24,7 +24,6 @@ pub fn trial(cell: &Cell, seed: u64) -> Result<Trial, Panicked> {
 ///
 /// # Errors
 /// If the run panicked.
-#[doc(hidden)]
 pub fn watched_trial(cell: &Cell, seed: u64) -> Result<(Watch, Time), Panicked> {
     let mut observer = Watch::new(&cell.plan, cell.measure);
     let end = run(&cell.plan, (seed, false), &mut observer as &mut dyn Observer, &Options::default())?;

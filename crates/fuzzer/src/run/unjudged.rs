@@ -4,7 +4,6 @@ use squall_core::plan::Plan;
 use squall_judges::report::Judges;
 
 /// A check that a seed was due, but that says nothing about the software.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Unjudged {

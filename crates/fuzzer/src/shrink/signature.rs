@@ -72,7 +72,6 @@ impl Signature {
     }
 
     /// The same signature as this version writes it. Results of older ones may have times in theirs.
-    #[doc(hidden)]
     #[must_use]
     pub fn in_present_form(&self) -> Self {
         match self {

@@ -117,8 +117,8 @@ fn space_is_limited_and_comes_back() {
 fn any_operations_keep_it_consistent() {
     let paths = ["a", "b", "a/a", "a/b", "b/a", "a/b/a", "a/", "b/.", "a/..", "a/../b", "..", ".", "", "/a"];
     for seed in 0..300 {
-        let mut stream = squall::rng::Stream::new(seed, "files", 0, 0);
-        let mut below = |bound: usize| squall::rng::below(stream.word(), bound as u64) as usize;
+        let mut stream = squall_core::rng::Stream::new(seed, "files", 0, 0);
+        let mut below = |bound: usize| squall_core::rng::below(stream.word(), bound as u64) as usize;
         let naming = [Naming::Journaled, Naming::Posix][below(2)];
         let (mut files, mut disk) = (FileSystem::decode(naming, &[]).unwrap(), Arc::new(Vec::<u8>::new()));
         let mut open = vec![ROOT];

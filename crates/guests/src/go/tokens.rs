@@ -121,7 +121,7 @@ fn quoted(text: &str, quote: char) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall::rng::{Stream, below};
+    use squall_core::rng::{Stream, below};
 
     #[test]
     fn comments_and_literals_hide_their_content() {

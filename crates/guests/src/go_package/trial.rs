@@ -7,11 +7,11 @@
 use super::{GUIDE, Module};
 use crate::go::findings::{Findings, findings_of};
 use crate::software::Guest;
-use squall::replica::{EffectCheck, Topic};
-use squall::report::format::wrap;
-use squall::runner::{Options, Progress, watch};
-use squall::time::Duration;
-use squall::trace::{Body, Note, Observer, Record};
+use squall_core::replica::{EffectCheck, Topic};
+use squall_core::time::Duration;
+use squall_core::trace::{Body, Note, Observer, Record};
+use squall_fuzzer::runner::{Options, Progress, watch};
+use squall_judges::report::format::wrap;
 
 /// The number of phases in the schedule.
 const PHASES: u64 = 7;
@@ -263,7 +263,7 @@ impl Seen {
                 network: (default: (latency: Constant("500us"))))"#,
             phases * seconds
         );
-        let (plan, _) = squall::scenario::read(&scenario).expect("a scenario");
+        let (plan, _) = squall_language::scenario::read(&scenario).expect("a scenario");
 
         let mut seen = Self::default();
         if let Err(broken_off) = watch(&plan, seconds, &mut seen, &options) {

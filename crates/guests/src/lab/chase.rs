@@ -9,9 +9,9 @@ use super::event::{Area, Event, Kind};
 use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
 use super::run::{Run, SUFFIX_KEPT};
 use squall::cli::lab::Part;
-use squall::ids::NodeId;
-use squall::plan::{Action, End, Plan, Request, Shape, Target};
-use squall::time::{Duration, Time};
+use squall_core::ids::NodeId;
+use squall_core::plan::{Action, End, Plan, Request, Shape, Target};
+use squall_core::time::{Duration, Time};
 
 /// Puts a fault just before or just after a step.
 const INSTANT: Duration = Duration::from_micros(1);

@@ -9,8 +9,8 @@ use super::text::{BAD, GOOD, ODD, TITLE, Text, without_colours};
 use anstyle::Style;
 use serde_json::{Value, json};
 use squall::cli::lab::Part;
-use squall::report::RunVerdict;
-use squall::report::format::counted;
+use squall_judges::report::RunVerdict;
+use squall_judges::report::format::counted;
 
 /// What has become of a part.
 pub(super) struct Outcome {

@@ -17,9 +17,9 @@ use super::survey::Harness;
 use prospect::RUNS;
 use scripts::{TESTS, Test};
 use squall::cli::lab::{Part, Trouble};
-use squall::plan::{Action, Plan};
-use squall::report::RunVerdict;
-use squall::runner::{self, Progress};
+use squall_core::plan::{Action, Plan};
+use squall_fuzzer::runner::Progress;
+use squall_judges::report::RunVerdict;
 use std::collections::BTreeMap;
 use tester::{Ending, Symptom};
 
@@ -70,7 +70,7 @@ impl Player<'_> {
     }
 
     fn has_to_stop(&self) -> bool {
-        self.fuel_left() == 0 || runner::was_interrupted()
+        self.fuel_left() == 0 || squall::internal::was_interrupted()
     }
 
     /// Plays a test with its next seed, and counts the run in its prospect unless it has to stop.

@@ -8,8 +8,8 @@
 //! `send (raft.go:30), from ticker (raft.go:12)`.
 
 use super::fields::FIELDS;
-use squall::ids::NodeId;
-use squall::time::Time;
+use squall_core::ids::NodeId;
+use squall_core::time::Time;
 
 /// Stands in a place between a function and its caller.
 pub(super) const CALLED_FROM: &str = ", from ";

@@ -1,7 +1,7 @@
 //! Faults with fixed times: how the lab adds them to a plan, and reads them from the script of a run.
 
-use squall::plan::{Action, End, Fault, Plan, Shape, Start, Target};
-use squall::time::{Duration, Time};
+use squall_core::plan::{Action, End, Fault, Plan, Shape, Start, Target};
+use squall_core::time::{Duration, Time};
 use std::ops::Range;
 
 /// When a fault begins; `None` if it waits for an event.

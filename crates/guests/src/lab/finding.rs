@@ -19,9 +19,9 @@ use super::solution::Solution;
 use super::stuck::Stuck;
 use super::survey::Survey;
 use rules::OwnRule;
-use squall::check::Property;
-use squall::ids::NodeId;
-use squall::trace::Body;
+use squall_core::check::Property;
+use squall_core::ids::NodeId;
+use squall_core::trace::Body;
 
 /// A failing run, to be reported.
 pub(super) struct Finding<'a> {

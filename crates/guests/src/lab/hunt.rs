@@ -8,9 +8,9 @@ use super::solution::Year;
 use super::storms::suits_the_lab;
 use super::trials::{Trials, Tried};
 use squall::cli::lab::{Part, unless_interrupted};
-use squall::fuzz::{Shrink, Trial};
-use squall::plan::Plan;
-use squall::runner::{self, Progress};
+use squall_core::plan::Plan;
+use squall_fuzzer::fuzz::{Shrink, Trial};
+use squall_fuzzer::runner::{self, Progress};
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::ops::{ControlFlow, Range};
@@ -120,7 +120,7 @@ impl Hunt {
             }
 
             let is_over = trouble.is_some() || hunted.failing_seed.is_some() || self.has_enough(&hunted);
-            if is_over || runner::was_interrupted() {
+            if is_over || squall::internal::was_interrupted() {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
@@ -221,7 +221,7 @@ pub(super) fn shrink(original: &Tried) -> Plan {
     Shrink::new(script.clone(), failure, &mut attempt, &mut ignore_progress)
         .resolved_from(&original.plan)
         .within(SHRINK_EVENTS)
-        .until(&runner::was_interrupted)
+        .until(&squall::internal::was_interrupted)
         .finish()
         .plan
 }
@@ -256,9 +256,9 @@ fn may_replace(smaller: &Plan, original: &Tried) -> bool {
 mod tests {
     use super::super::conclusion::{Conclusion, Outcome};
     use super::*;
-    use squall::ids::NodeId;
-    use squall::report::RunVerdict;
-    use squall::time::Time;
+    use squall_core::ids::NodeId;
+    use squall_core::time::Time;
+    use squall_judges::report::RunVerdict;
 
     fn events(kinds: &str) -> Vec<Event> {
         let read =

@@ -11,8 +11,8 @@ use super::event::{Count, Event, Kind};
 use super::run::Run;
 use super::solution::Year;
 use super::text::seconds;
-use squall::ids::NodeSet;
-use squall::time::{Duration, Time};
+use squall_core::ids::NodeSet;
+use squall_core::time::{Duration, Time};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

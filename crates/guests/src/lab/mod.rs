@@ -58,9 +58,8 @@ use hunt::{Hunt, Seen, now};
 use parts::{PARTS, share_of_time};
 use solution::Solution;
 use squall::cli::lab::{Arguments, Part, Terminal, Trouble};
-use squall::report::RunVerdict;
-use squall::runner;
-use squall::time::Duration;
+use squall_core::time::Duration;
+use squall_judges::report::RunVerdict;
 use std::time::Instant;
 use storms::Storms;
 use survey::{Harness, Survey};
@@ -99,7 +98,7 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
         return lab.play();
     }
 
-    runner::report_when_interrupted();
+    squall::internal::report_when_interrupted();
     lab.introduce()?;
     let mut conclusion = lab.test_parts(start)?;
     lab.report(&mut conclusion)?;
@@ -136,7 +135,7 @@ impl Lab<'_> {
         for part in Vec::from_iter(self.wanted_parts()) {
             let outcome = if let Some(why) = self.obstacle(part) {
                 Outcome::not_tested(part, why)
-            } else if failing_seed.is_some() || runner::was_interrupted() {
+            } else if failing_seed.is_some() || squall::internal::was_interrupted() {
                 Outcome::not_tested(part, "not tried")
             } else {
                 let hunt = self.hunt(part, end_of_test);
@@ -155,7 +154,7 @@ impl Lab<'_> {
         // A failure is worth its report also after an interruption. The absence of one would mean nothing.
         let failure = match failing_seed {
             Some(failing_seed) => Some(self.failure(&failing_seed)?),
-            None if runner::was_interrupted() => {
+            None if squall::internal::was_interrupted() => {
                 return Err(Trouble::Failed("interrupted before the test was over".into()));
             }
             None => None,

@@ -7,8 +7,8 @@ use super::event::Event;
 use super::run::Run;
 use super::text::{TIME_WIDTH, plain, seconds, server};
 use crate::go::MODULE;
-use squall::ids::NodeId;
-use squall::time::Time;
+use squall_core::ids::NodeId;
+use squall_core::time::Time;
 use std::collections::BTreeMap;
 
 /// Stands before and after each state that the harness prints shortly before a panic.

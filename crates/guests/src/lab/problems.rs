@@ -12,9 +12,9 @@ use super::run::{self, Failure, Judging, Run};
 use super::survey::Harness;
 use super::text::{TITLE, seconds, server};
 use squall::cli::lab::{Part, Trouble};
-use squall::plan::Plan;
-use squall::report::{RunVerdict, shell_word};
-use squall::time::{Duration, Time};
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::{RunVerdict, shell_word};
 
 /// How long the page of a run goes on after its problem, so that it shows the whole step.
 const PAGE_AFTER_PROBLEM: Duration = Duration::from_millis(1);
@@ -171,7 +171,7 @@ impl Lab<'_> {
 
     /// The command that repeats a seed.
     fn command(&self, part: Part, seed: u64, is_strict: bool) -> String {
-        let program = squall::adapters::program();
+        let program = squall_language::adapters::program();
         let folder = self.solution.folder.to_string_lossy();
         let mut command =
             format!("{program} lab {} --part {} --seed {seed}", shell_word(&folder), name_of(part));
@@ -206,7 +206,7 @@ fn head_of_page(problem: &Problem, time: Time, cause: Option<&Event>) -> String 
 mod tests {
     use super::super::text::Text;
     use super::*;
-    use squall::ids::NodeId;
+    use squall_core::ids::NodeId;
 
     #[test]
     fn the_head_of_a_page_has_the_cause_and_its_lines_of_source() {

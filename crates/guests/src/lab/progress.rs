@@ -9,11 +9,11 @@
 //! still be late then, and calls may still wait.
 
 use super::storms::{CALM, RECOVERY_WITHIN};
-use squall::ids::{NodeId, NodeSet};
-use squall::plan::Plan;
-use squall::replica::Role;
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Record};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::Plan;
+use squall_core::replica::Role;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Record};
 use std::ops::Range;
 
 /// How long the course's tester waits for a leader, and for agreement on a command.

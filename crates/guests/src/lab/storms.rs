@@ -7,10 +7,11 @@
 
 use super::parts::name_of;
 use squall::cli::lab::Part;
-use squall::plan::{Action, Clients, Implementation, Mix, Plan, Profile};
-use squall::rng::{Distribution, Rate};
-use squall::time::Duration;
-use squall::{fuzz, scenario};
+use squall_core::plan::{Action, Clients, Implementation, Mix, Plan, Profile};
+use squall_core::rng::{Distribution, Rate};
+use squall_core::time::Duration;
+use squall_fuzzer::fuzz;
+use squall_language::scenario;
 
 /// When the faults end, and for how long a cluster may then recover. The course's tester waits 10 s.
 pub(super) const CALM: Duration = Duration::from_secs(8);

@@ -10,8 +10,8 @@ use super::progress::Stall;
 use super::run::Run;
 use super::solution::Solution;
 use super::text::{Text, seconds, server, servers};
-use squall::ids::NodeId;
 use squall_core::collections::SharedSort;
+use squall_core::ids::NodeId;
 
 /// A stall in a run whose servers have told their state at its end.
 pub(super) struct Stuck<'a> {

@@ -2,9 +2,9 @@
 
 use super::event::Event;
 use anstyle::{AnsiColor, Style};
-use squall::ids::NodeId;
-use squall::report::format::wrap;
-use squall::time::Time;
+use squall_core::ids::NodeId;
+use squall_core::time::Time;
+use squall_judges::report::format::wrap;
 use std::fmt::Write;
 
 pub(super) const TITLE: Style = Style::new().bold();

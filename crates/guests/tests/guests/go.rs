@@ -1,9 +1,9 @@
 //! Modules made with Go, run by the program: the docs' example, etcd's Raft and HashiCorp's.
 
-use squall::ids::{NodeId, RequestId};
-use squall::replica::{Boot, Effect, Effects, Input, Members, Recovered, Replica, Software};
-use squall::rng::Stream;
-use squall::time::LocalTime;
+use squall_core::ids::{NodeId, RequestId};
+use squall_core::replica::{Boot, Effect, Effects, Input, Members, Recovered, Replica, Software};
+use squall_core::rng::Stream;
+use squall_core::time::LocalTime;
 use squall_guests::Guest;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -194,8 +194,9 @@ fn a_copy_of_a_node_goes_on_as_the_original_also_with_goroutines() {
 
 /// Asserts that a copy of a leader has the same effects as the leader itself.
 fn assert_copy_goes_on(module: &Path) {
-    let (plan, _) = squall::scenario::read(r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 1))"#)
-        .expect("a scenario");
+    let (plan, _) =
+        squall_language::scenario::read(r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 1))"#)
+            .expect("a scenario");
     let software = Guest::read(module.to_str().expect("a name")).expect("a module");
     let recovered = &Recovered { genesis: Some(Members::of_voters([NodeId(1)])), ..Recovered::default() };
     let (options, stream, mut now) = (&plan.cluster.raft, Stream::new(1, "test", 0, 0), LocalTime::ZERO);

@@ -141,13 +141,11 @@ impl Blame {
 
     /// Whether messages queued for a node or a link in most of the period, although no fault held them up
     /// any longer. The load itself then kept the queue full.
-    #[doc(hidden)]
     pub fn has_lasting_overload(&self) -> bool {
         self.shares.iter().any(Share::has_lasting_overload)
     }
 
     /// Whether TCP was still backing off because of a fault that had ended by this time.
-    #[doc(hidden)]
     pub fn has_backoff_after_fault(&self, ended_by: Time) -> bool {
         let mut evidence = self.shares.iter().flat_map(|share| &share.evidence);
         evidence.any(|piece| {

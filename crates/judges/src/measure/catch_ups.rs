@@ -11,7 +11,6 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
 
 /// The time from a member's return until it had applied all that was committed by then.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CatchUp {

@@ -13,7 +13,6 @@ use squall_core::ids::{NodeId, Term};
 use squall_core::time::{Duration, Time};
 
 /// The elections of a run.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ElectionRecord {
@@ -30,7 +29,6 @@ pub struct ElectionRecord {
 }
 
 /// The wait for a newly elected leader: the cold start, or a failover.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Succession {
@@ -53,7 +51,6 @@ pub struct Succession {
 }
 
 /// Why a leader was elected.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ElectionReason {

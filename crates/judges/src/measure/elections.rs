@@ -44,7 +44,6 @@ pub struct Election {
 
 impl Election {
     /// Whether no node had led before it.
-    #[doc(hidden)]
     pub const fn is_cold_start(&self) -> bool {
         self.why.before.is_none()
     }

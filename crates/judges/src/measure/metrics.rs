@@ -129,7 +129,6 @@ impl Metrics {
     }
 
     /// Leaves out why elections fail, for callers that only need times and counts.
-    #[doc(hidden)]
     pub fn without_causes(mut self) -> Self {
         self.elections.causes.follows_candidacies = false;
         self
@@ -150,19 +149,16 @@ impl Metrics {
     }
 
     /// The elections of a run of this plan that ended at `end`.
-    #[doc(hidden)]
     pub fn election_record(&self, plan: &Plan, end: Time) -> ElectionRecord {
         self.read_elections(plan, end, |observed| observed.record())
     }
 
     /// The election that followed a fault at this time; none if the leader of that moment was never lost.
-    #[doc(hidden)]
     pub fn succession_after(&self, fault: Time, plan: &Plan, end: Time) -> Option<Succession> {
         self.read_elections(plan, end, |observed| observed.succession_after(fault))
     }
 
     /// Whether the last leader has exchanged messages with a quorum between these two times.
-    #[doc(hidden)]
     pub fn is_followed_since(&self, time: Time, now: Time) -> bool {
         self.tenures.last_followed(now) >= Some(time)
     }
@@ -205,7 +201,6 @@ impl Metrics {
     }
 
     /// How busy the busiest node was in a run that ended at `end`; none if messages cost nothing.
-    #[doc(hidden)]
     pub fn utilisation(&self, end: Time) -> Option<Utilisation> {
         self.processors.utilisation(end)
     }
@@ -216,7 +211,6 @@ impl Metrics {
     }
 
     /// The account of service of a run that ended at `end`.
-    #[doc(hidden)]
     pub const fn account(&self, end: Time) -> Account<'_> {
         Account::new(&self.operations, end)
     }
@@ -241,7 +235,6 @@ impl Metrics {
 
     /// The beginning and the end of each phase with or without a leader in a run that ended at `end`, and
     /// those of each slow period.
-    #[doc(hidden)]
     pub fn phases_and_slow_periods(&self, end: Time) -> [Vec<(Time, Time)>; 2] {
         let elections = self.elections(end);
         let led = self.led_phases(&elections, end).into_iter().map(|phase| phase.stall.period());
@@ -295,7 +288,6 @@ impl Metrics {
     }
 
     /// How long members took to catch up after they were back, in a run that ended at `end`.
-    #[doc(hidden)]
     pub fn catch_ups(&self, end: Time) -> Vec<CatchUp> {
         // An adapter that reports no applied entries would seem never to catch up.
         let leader = self.elections.latest_leader().filter(|_| self.mistakes.seen.applied_entry);

@@ -21,7 +21,6 @@ pub struct Order {
     /// When it reached that state.
     pub since: Time,
     /// When its leader crashed or stopped while it was open.
-    #[doc(hidden)]
     pub leader_down_at: Option<Time>,
 }
 

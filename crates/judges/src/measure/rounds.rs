@@ -6,7 +6,6 @@ use squall_core::replica::Role;
 use squall_core::time::Time;
 
 /// How the vote of a term ended.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RoundResult {
     /// A node became leader.
@@ -20,7 +19,6 @@ pub enum RoundResult {
 }
 
 /// Some rounds, by their results.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RoundCounts {
@@ -48,7 +46,6 @@ impl FromIterator<RoundResult> for RoundCounts {
 }
 
 /// The campaigns of a run. A *round* is a term that has a candidate or a leader.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct Rounds {
     by_term: SortedMap<Term, Round>,

@@ -8,7 +8,6 @@ use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 
 /// A period in which the same two or more nodes were running in the role of leader.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TwoLeaders {

@@ -53,35 +53,25 @@ pub struct ExtendedReport {
     /// The state that the software does not report.
     pub hidden: Hidden,
     /// What each fault and each defence did. A plain [`Report`] knows only of the skipped faults.
-    #[doc(hidden)]
     pub effects: Vec<Effect>,
     /// The cold start, the failovers and the interruptions.
-    #[doc(hidden)]
     pub election_record: ElectionRecord,
     /// The times that members took to catch up after they were back.
-    #[doc(hidden)]
     pub catch_ups: Vec<CatchUp>,
     /// The periods in which several nodes acted as leader.
-    #[doc(hidden)]
     pub two_leaders: Vec<TwoLeaders>,
     /// The service as comparisons count it; none for a plain [`Report`].
-    #[doc(hidden)]
     pub comparable: Option<ComparableService>,
     /// The load and the latency in each part of the run.
-    #[doc(hidden)]
     pub over_time: ServiceOverTime,
     /// How busy the busiest node was; none if messages cost nothing.
-    #[doc(hidden)]
     pub utilisation: Option<Utilisation>,
     /// About how many operations a second would saturate it. That takes further runs, so it is none until
     /// set.
-    #[doc(hidden)]
     pub capacity: Option<u64>,
     /// The calls that led to the software's first panic, if it has named them.
-    #[doc(hidden)]
     pub traceback: Option<String>,
     /// Whether a rule was broken by an acknowledgement that did not wait for the disk.
-    #[doc(hidden)]
     pub has_early_acknowledgement: bool,
     /// The figures behind each of the report's expectations; empty if none has any.
     measured: Vec<Measured>,
@@ -135,44 +125,37 @@ impl ExtendedReport {
     }
 
     /// The periods in which a leader was effective, but no quorum followed it, such as behind slow links.
-    #[doc(hidden)]
     pub fn unfollowed_periods(&self) -> Vec<Window> {
         self.election_record.outside(&self.elections)
     }
 
     /// The total length of the [unfollowed periods](Self::unfollowed_periods).
-    #[doc(hidden)]
     pub fn unfollowed(&self) -> Duration {
         self.unfollowed_periods().iter().map(Window::length).fold(Duration::ZERO, Duration::saturating_add)
     }
 
     /// The time without a leader that a quorum followed. It includes the whole of each failover.
-    #[doc(hidden)]
     pub fn time_without_leader(&self) -> Duration {
         self.leaderless().saturating_add(self.unfollowed())
     }
 
     /// The share of the run with such a leader, for rendering only; `None` of an empty run.
-    #[doc(hidden)]
     pub fn share_with_leader(&self) -> Option<f64> {
         let all = self.simulated.nanos();
         (all > 0).then(|| all.saturating_sub(self.time_without_leader().nanos()) as f64 / all as f64)
     }
 
     /// When the expectation at this place failed, and by how much; none if it did not fail.
-    #[doc(hidden)]
     pub fn shortfall(&self, place: usize) -> Option<&Shortfall> {
         self.measured.get(place)?.shortfall.as_ref()
     }
 
     /// The greatest lag that the expectation at this place saw, in entries; none unless it is a `Lag`.
-    #[doc(hidden)]
     pub fn greatest_lag(&self, place: usize) -> Option<u64> {
         self.measured.get(place)?.greatest_lag
     }
 
     /// Each outage beside its blame, in the order of the report.
-    #[doc(hidden)]
     pub fn outages_with_blame(&self) -> impl DoubleEndedIterator<Item = WithBlame<'_, Outage>> {
         self.outages.iter().enumerate().map(|(place, outage)| WithBlame {
             period: outage,
@@ -182,7 +165,6 @@ impl ExtendedReport {
     }
 
     /// The phases that overlap an outage, in order of time.
-    #[doc(hidden)]
     pub fn phases_of(&self, outage: &ClientOutage) -> impl Iterator<Item = WithBlame<'_, Outage>> {
         let first = self.outages.partition_point(|phase| phase.from + phase.length <= outage.from);
         let end = self.outages.partition_point(|phase| phase.from < outage.to);
@@ -194,7 +176,6 @@ impl ExtendedReport {
     }
 
     /// Each `Downtime` that held, but would have failed for writes or for one group alone.
-    #[doc(hidden)]
     pub fn met_in_part(&self) -> impl Iterator<Item = &Expected> {
         let all = self.expectations.iter().zip(&self.measured);
         all.filter(|(expected, measured)| expected.verdict == Judgement::Held && measured.hides_wait)
@@ -202,7 +183,6 @@ impl ExtendedReport {
     }
 
     /// Each lag beside its blame, in the order of the report.
-    #[doc(hidden)]
     pub fn lags_with_blame(&self) -> impl DoubleEndedIterator<Item = WithBlame<'_, Lag>> {
         self.lags.iter().enumerate().map(|(place, lag)| WithBlame {
             period: lag,
@@ -236,7 +216,6 @@ impl ExtendedReport {
 }
 
 /// An outage or a lag beside its blame.
-#[doc(hidden)]
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct WithBlame<'a, T> {

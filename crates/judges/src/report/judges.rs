@@ -85,7 +85,6 @@ impl Judges {
     }
 
     /// Leaves out the causes of outages and of failed elections. No verdict depends on them.
-    #[doc(hidden)]
     pub fn without_causes(self) -> Self {
         Self { metrics: self.metrics.without_causes(), keeps_hindrances: false, ..self }
     }
@@ -102,13 +101,11 @@ impl Judges {
     }
 
     /// The checkers, for an inquiry.
-    #[doc(hidden)]
     pub const fn checkers_mut(&mut self) -> &mut Checkers {
         &mut self.checkers
     }
 
     /// Lets the contracts keep the evidence for a breach. Call it with each record, before that is observed.
-    #[doc(hidden)]
     pub fn keep_evidence(&mut self, record: &Record) {
         if let Some(contracts) = &mut self.contracts {
             contracts.keep_evidence(record);
@@ -116,13 +113,11 @@ impl Judges {
     }
 
     /// Follows the [defences](Self::active_defences) of this plan, even if it does not have them judged.
-    #[doc(hidden)]
     pub fn following_defences(self, plan: &Plan) -> Self {
         Self { contracts: Some(Box::new(Contracts::new(plan))), ..self }
     }
 
     /// The links between nodes on which a TCP connection is backing off, sorted.
-    #[doc(hidden)]
     pub fn links_backing_off(&self, now: Time) -> Vec<(NodeId, NodeId)> {
         let current = self.metrics.ledger.stretches.iter().filter(|stretch| now < stretch.to);
         let ends = current.filter_map(|stretch| stretch.backing_off());
@@ -131,13 +126,11 @@ impl Judges {
     }
 
     /// The defences that hold something back or count failures, if they are followed.
-    #[doc(hidden)]
     pub fn active_defences(&self, now: Time) -> Vec<ModelState> {
         self.contracts.as_ref().map_or(Vec::new(), |contracts| contracts.active(self.view(), now))
     }
 
     /// Whether single steps are still judged.
-    #[doc(hidden)]
     pub const fn judge_steps(&self) -> bool {
         self.checkers.judges_steps()
     }
@@ -159,7 +152,6 @@ impl Judges {
 
     /// Whether the run fails whatever follows. Unlike [`accuse`](Self::accuse), this counts wrong steps that
     /// have done no harm yet.
-    #[doc(hidden)]
     pub fn is_failure_certain(&self) -> bool {
         !self.excuses_violations && self.first_violation().is_some()
     }
@@ -174,7 +166,6 @@ impl Judges {
     }
 
     /// The nodes after the records so far.
-    #[doc(hidden)]
     #[inline]
     pub const fn view(&self) -> &View {
         self.checkers.view()
@@ -191,20 +182,17 @@ impl Judges {
     }
 
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
-    #[doc(hidden)]
     pub fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
         self.expected_by(&self.metrics.account(end), checks)
     }
 
     /// The same by this account of the run's service.
-    #[doc(hidden)]
     pub fn expected_by(&self, account: &Account<'_>, checks: &[Check]) -> Vec<Expected> {
         let judged = |all: &Expectations| all.judged(account, self.view(), &self.metrics, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }
 
     /// Whether nothing has failed, and a quorum has recovered as far as the plan expects.
-    #[doc(hidden)]
     pub fn have_seen_recovery(&self, now: Time) -> bool {
         use Expectation::{LeaderWithin, Progress, Settled};
         let is_met = |it: &Expected| match it.expectation {
@@ -215,7 +203,6 @@ impl Judges {
     }
 
     /// When the first failed expectation of a run that ended at `end` failed, and by how much.
-    #[doc(hidden)]
     pub fn shortfall(&self, end: Time) -> Option<Shortfall> {
         let all = self.expectations.as_ref()?.measured(end, self.view(), &self.metrics, &self.verdicts());
         all.into_iter().find(|it| it.has_failed)?.shortfall

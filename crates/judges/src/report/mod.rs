@@ -20,16 +20,13 @@ pub use crate::blame::outage::Outage;
 pub use crate::blame::slow_period::SlowPeriod;
 pub use crate::blame::suspect::Suspect;
 pub use crate::blame::{Awaited, Blame, Share, Source};
-#[doc(hidden)]
 pub use crate::expect::expectations::Shortfall;
 pub use crate::expect::expectations::{Excuse, Expected, Judgement};
 pub use crate::expect::untested::{Part, Untested};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
-#[doc(hidden)]
 pub use crate::measure::catch_ups::CatchUp;
 pub use crate::measure::counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections};
-#[doc(hidden)]
 pub use crate::measure::election_record::{ElectionReason, ElectionRecord, Succession};
 pub use crate::measure::elections::{Announced, Election};
 pub use crate::measure::faults::FaultSpan;
@@ -40,41 +37,31 @@ pub use crate::measure::lags::Lag;
 pub use crate::measure::leadership::Leadership;
 pub use crate::measure::metrics::{Believed, Metrics};
 pub use crate::measure::obstacles::{Answer, Candidacy, Cause, Explanation, Reply};
-#[doc(hidden)]
 pub use crate::measure::options_in_force::options_at;
 pub use crate::measure::orders::{Order, OrderState, Task};
 pub use crate::measure::refusal_counts::{Aborts, NoChanges, NoTransfers};
-#[doc(hidden)]
 pub use crate::measure::rounds::{RoundCounts, RoundResult, Rounds};
-#[doc(hidden)]
 pub use crate::measure::service::{
     Account, ComparableService, NOTICEABLE_WAIT, PATIENCE, ServiceByThreshold,
 };
 pub use crate::measure::service::{
     ClientOutage, GroupService, Served, ServiceFigures, ServiceOverTime, ServiceStep, Window,
 };
-#[doc(hidden)]
 pub use crate::measure::snapshot_transfer::SnapshotTransfer;
 pub use crate::measure::standstills::{Standstill, StandstillSums};
 pub use crate::measure::statistics::Summary;
 pub use crate::measure::timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};
-#[doc(hidden)]
 pub use crate::measure::two_leaders::TwoLeaders;
-#[doc(hidden)]
 pub use crate::measure::utilisation::Utilisation;
 pub use crate::words::command_line::{option_of_other, shell_word, with_other};
-#[doc(hidden)]
 pub use crate::words::invocation::{Invocation, arguments_for, note_edited, option_for, program_for};
 pub use crate::words::links::kept_apart;
-#[doc(hidden)]
 pub use crate::words::{format, parameters};
 pub use coverage::{Coverage, Group, Point, Reached};
 pub use data_safety::{ALLOW_DATA_LOSS, DATA_SAFETY};
-#[doc(hidden)]
 pub use effects::{Effect, Feature};
 pub use evidence::{Evidence, LastRecords};
 pub use extended::ExtendedReport;
-#[doc(hidden)]
 pub use extended::WithBlame;
 pub use interruption::Interruption;
 pub use judges::Judges;

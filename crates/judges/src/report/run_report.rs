@@ -141,7 +141,6 @@ impl Report {
     }
 
     /// The same without outages and lags, for `ExtendedReport::new`, which finds these itself.
-    #[doc(hidden)]
     pub fn without_periods(plan: &Plan, judges: &Judges, mut outcome: Outcome) -> Self {
         outcome.cut |= outcome.is_at_limit();
         let (metrics, end) = (judges.metrics(), outcome.end);
@@ -250,7 +249,6 @@ impl Report {
     }
 
     /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.
-    #[doc(hidden)]
     pub fn stop_at_limit(&self) -> Option<&str> {
         self.panicked.as_deref().filter(|message| message.starts_with(Outcome::AT_LIMIT))
     }
@@ -310,7 +308,6 @@ impl Report {
     }
 
     /// The command for the whole run with this subcommand, such as `explain`.
-    #[doc(hidden)]
     pub fn command(&self, subcommand: &str) -> Option<String> {
         let events = match self.livelock {
             Some(Livelock::Events(most)) => format!(" --events {most}"),

@@ -36,11 +36,9 @@ pub struct Outcome {
 impl Outcome {
     /// The first words of the message of a run that needed more than Squall can simulate. Such a run has
     /// only the verdict of the rules that it broke before.
-    #[doc(hidden)]
     pub const AT_LIMIT: &str = "stopped at a limit";
 
     /// Whether the run has ended in that way.
-    #[doc(hidden)]
     pub fn is_at_limit(&self) -> bool {
         self.panicked.as_ref().is_some_and(|message| message.starts_with(Self::AT_LIMIT))
     }

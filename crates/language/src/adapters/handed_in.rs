@@ -14,7 +14,6 @@ static ALL: RwLock<Vec<(&'static Guest, SharedSoftware)>> = RwLock::new(Vec::new
 ///
 /// # Panics
 /// If the software says that it lacks a feature that does not exist.
-#[doc(hidden)]
 pub fn hand_in(software: SharedSoftware) -> Implementation {
     if let Err((message, help)) = check_lacks(software) {
         panic!("{message}\nhelp: {help}");

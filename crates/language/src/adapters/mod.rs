@@ -20,7 +20,6 @@ pub use expressible::{
 pub use handed_in::hand_in;
 pub(crate) use handed_in::handed_in;
 /// The earlier name.
-#[doc(hidden)]
 pub use registry::SharedSoftware as Own;
 pub use registry::{
     Guests, SharedSoftware, admit_go_package, admit_no_more_guests, admit_process, command_in, go_package_in,

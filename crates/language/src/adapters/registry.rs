@@ -24,7 +24,6 @@ pub trait Guests: Sync {
     ///
     /// # Errors
     /// What is wrong, and what helps.
-    #[doc(hidden)]
     fn build(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
         self.find(name)
     }
@@ -52,7 +51,6 @@ pub fn invite(host: &'static dyn Guests) {
 
 /// Keeps this process from looking up further guests. It can then read scenarios that must not make it open a
 /// file.
-#[doc(hidden)]
 pub fn admit_no_more_guests() {
     IS_CLOSED.store(true, Ordering::SeqCst);
 }
@@ -63,37 +61,31 @@ pub fn usual() -> Option<&'static str> {
 }
 
 /// Sets the name by which the user has called this program. The first call counts.
-#[doc(hidden)]
 pub fn name_program(name: &'static str) {
     let _ = PROGRAM.set(name);
 }
 
 /// The program's name in commands that repeat a run of a guest.
-#[doc(hidden)]
 pub fn program() -> &'static str {
     usual().or(PROGRAM.get().copied()).unwrap_or("squall-guests")
 }
 
 /// The command in the name of an implementation that runs as a process.
-#[doc(hidden)]
 pub fn command_in(name: &str) -> Option<&str> {
     name.strip_prefix("exec:")
 }
 
 /// The folder in the name of an implementation that is built from a Go package.
-#[doc(hidden)]
 pub fn go_package_in(name: &str) -> Option<&str> {
     name.strip_prefix("go:")
 }
 
 /// Whether an implementation starts other programs, so that a file can name it but not ask for it.
-#[doc(hidden)]
 pub fn needs_command_line(name: &str) -> bool {
     command_in(name).or(go_package_in(name)).is_some()
 }
 
 /// Builds a Go package that the command line names, unless that is done already.
-#[doc(hidden)]
 pub fn admit_go_package(name: &str) {
     let is_known = FOUND.read().unwrap_or_else(PoisonError::into_inner).get(name).is_some();
     if let Some(host) = HOST.get().filter(|_| !is_known) {
@@ -103,7 +95,6 @@ pub fn admit_go_package(name: &str) {
 
 /// Gives a process that the command line has started its name. [`guest`] never starts one, because it gets
 /// names from files and pages too.
-#[doc(hidden)]
 pub fn admit_process(name: &str, software: SharedSoftware) -> &'static Guest {
     keep(name, super::check_lacks(software).map(|()| software), usual().unwrap_or("squall"))
 }

@@ -14,14 +14,12 @@ const LONGEST_SHOWN: usize = 100;
 type Field<'t> = (String, &'t str);
 
 /// Each setting that `new` changes, such as `cluster.voters: 5 (was 3)`.
-#[doc(hidden)]
 pub fn changes(old: &Plan, new: &Plan) -> Vec<String> {
     let [old, new] = [old, new].map(super::write::write_all);
     changes_of_text(&old, &new)
 }
 
 /// The same for the settings that two valid files state, as their authors wrote them.
-#[doc(hidden)]
 pub fn changes_of_text(old: &str, new: &str) -> Vec<String> {
     let [old, new] = [old, new].map(|text| {
         let mut fields = Vec::new();

@@ -55,23 +55,18 @@ pub mod vocabulary;
 mod write;
 mod wrong_content;
 
-#[doc(hidden)]
 pub use assignment::Assignment;
 pub use changes::{changes, changes_of_text};
 pub use help::Replacement;
 pub use language::language;
 pub use nearest::nearest;
-#[doc(hidden)]
 pub use patch::{patched, with_sites};
 pub use problem::{Errors, Problem, USUAL_WIDTH, Warning};
-#[doc(hidden)]
 pub use stated::Edit;
 pub use study::{Fetch, read_study, read_study_for};
 pub use validate::is_possible;
-#[doc(hidden)]
 pub use validate::{RefusedTimers, runs_in_memory};
 pub use write::write;
-#[doc(hidden)]
 pub use write::write_with_sites;
 
 use described::Shape;
@@ -121,7 +116,6 @@ pub fn recover_within(text: &str) -> Option<squall_core::time::Duration> {
 }
 
 /// The name and the nodes of each site of a scenario. A plan has only their links.
-#[doc(hidden)]
 pub fn sites(text: &str) -> Vec<(String, squall_core::ids::NodeSet)> {
     let read = meaning_of(text, Language::Scenario, |scenario: schema::Scenario, _| scenario.network.sites);
     let sites = read.map(|(sites, _)| sites).unwrap_or_default();

@@ -28,7 +28,6 @@ pub(super) fn write_all(plan: &Plan) -> String {
 }
 
 /// Like [`write()`] for a variation of the `original` plan, with the sites that are in its `text`.
-#[doc(hidden)]
 pub fn write_with_sites(plan: &Plan, original: &Plan, text: &str) -> String {
     let mut scenario = scenario(plan);
     if let Ok((source, _)) = meaning_of(text, Language::Scenario, |source: Scenario, _| source)

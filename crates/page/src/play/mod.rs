@@ -113,7 +113,6 @@ impl Engine {
     ///
     /// # Errors
     /// As for [`Self::new`].
-    #[doc(hidden)]
     pub fn for_lab(
         plan: Option<&Plan>,
         solution: Implementation,

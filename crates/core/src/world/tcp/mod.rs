@@ -16,7 +16,6 @@ use crate::trace::{Act, FORWARDED_REPLY, Impact, Loss, Observer, Origin, Setting
 impl Plan {
     /// For how long a connection may still stand still after faults that have lasted this long; 0 without
     /// TCP.
-    #[doc(hidden)]
     pub fn longest_tcp_backoff(&self, faults_lasted: Duration) -> Duration {
         if !self.extras.transport.is_tcp() {
             return Duration::ZERO;

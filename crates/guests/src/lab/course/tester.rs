@@ -8,15 +8,15 @@ use super::scripts::Test;
 use crate::lab::event::{Count, Event, Kind};
 use crate::lab::progress::AGREEMENT_WITHIN;
 use crate::lab::solution::Year;
-use squall::adapters;
 use squall::cli::lab::Part;
-use squall::ids::NodeId;
-use squall::plan::Plan;
-use squall::replica::Topic;
-use squall::rng::{Expansion, below};
-use squall::time::{Duration, Time};
-use squall::trace::{Body, Note, Observer, Record};
-use squall::world::World;
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::replica::Topic;
+use squall_core::rng::{Expansion, below};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Note, Observer, Record};
+use squall_core::world::World;
+use squall_language::adapters;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The course fails a test that takes longer.

@@ -6,7 +6,7 @@
 use super::{Finding, Subject};
 use crate::lab::event::{Area, Event, Kind};
 use crate::lab::run::Failure;
-use squall::check::Property;
+use squall_core::check::Property;
 use std::collections::BTreeSet;
 
 /// Maximum number of departures in a report.

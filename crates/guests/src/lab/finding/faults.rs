@@ -4,10 +4,10 @@ use super::last;
 use crate::lab::faults::{end_of, start_of};
 use crate::lab::run::Run;
 use crate::lab::text::{TITLE, Text, seconds, server, servers};
-use squall::plan::{Action, Fault, Plan, Shape, Target};
-use squall::report::format::counted;
-use squall::rng::Distribution;
-use squall::time::{Duration, Time};
+use squall_core::plan::{Action, Fault, Plan, Shape, Target};
+use squall_core::rng::Distribution;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::format::counted;
 
 /// Maximum number of faults in a report. The last ones are shown.
 const MOST_FAULTS: usize = 6;

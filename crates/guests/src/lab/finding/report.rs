@@ -9,8 +9,8 @@ use crate::lab::limits::{Flood, flood_before};
 use crate::lab::prints::printed_lines;
 use crate::lab::run::{Failure, Received};
 use crate::lab::text::{BAD, TITLE, Text, seconds, server};
-use squall::check::Property;
-use squall::trace::{Body, Record};
+use squall_core::check::Property;
+use squall_core::trace::{Body, Record};
 
 /// Maximum number of printed lines in a report. The last ones are shown.
 const MOST_PRINTS: usize = 12;

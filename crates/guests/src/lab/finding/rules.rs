@@ -5,7 +5,7 @@
 
 use crate::lab::event::Area;
 use crate::lab::run::{MAJORITY, property_named};
-use squall::check::Property;
+use squall_core::check::Property;
 
 /// A rule that is the lab's own, not one of Squall's checkers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

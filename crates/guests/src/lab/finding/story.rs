@@ -82,8 +82,8 @@ fn latest_changes(events: Vec<&Event>) -> Vec<&Event> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall::ids::NodeId;
-    use squall::time::Time;
+    use squall_core::ids::NodeId;
+    use squall_core::time::Time;
 
     /// Events of these kinds in term 1, each with its position as its time.
     fn events(kinds: &str) -> Vec<Event> {

@@ -10,7 +10,7 @@ use super::Finding;
 use super::rules::OwnRule;
 use crate::lab::event::{Area, CALLED_FROM, Count, Event, Kind, Loser, function_of, parts_of};
 use crate::lab::limits::flood_before;
-use squall::check::Property;
+use squall_core::check::Property;
 
 /// Maximum number of calls of a panic in the suspect. The innermost are named.
 const MOST_CALLS: usize = 3;

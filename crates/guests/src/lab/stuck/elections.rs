@@ -6,8 +6,8 @@
 use super::Stuck;
 use crate::lab::event::{Event, Kind};
 use crate::lab::text::server;
-use squall::ids::NodeId;
-use squall::time::Duration;
+use squall_core::ids::NodeId;
+use squall_core::time::Duration;
 
 /// No election timeout is this short, since the course allows only ten heartbeats a second.
 const HASTY: Duration = Duration::from_millis(100);

@@ -99,7 +99,6 @@ pub struct Expected {
 
 impl Expected {
     /// An expectation of this plan as a scenario writes it.
-    #[doc(hidden)]
     pub fn text_of(expectation: &Expectation, plan: &Plan) -> String {
         words::text(expectation, &plan.faults)
     }

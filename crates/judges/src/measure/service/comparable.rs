@@ -15,7 +15,6 @@ use squall_core::trace::FaultSource;
 const THRESHOLDS: [u64; 7] = [150, 200, 300, 400, 500, 700, 1_000];
 
 /// The service of a run from some time on.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ComparableService {
@@ -32,7 +31,6 @@ pub struct ComparableService {
 }
 
 /// The service of a run if operations are late after a fixed time.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServiceByThreshold {

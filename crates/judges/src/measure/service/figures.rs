@@ -86,7 +86,6 @@ pub struct Served {
 impl Served {
     /// The outages and figures of a run that ended at `end`, as far as these sums show them. A plain report
     /// has no more than that.
-    #[doc(hidden)]
     pub fn estimate(&self, end: Time) -> (Vec<ClientOutage>, ServiceFigures) {
         let outage =
             |&Window { from, to }| ClientOutage { from, to, served_reads: false, is_lasting: to == end };

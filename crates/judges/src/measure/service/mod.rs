@@ -67,7 +67,6 @@ const FEWEST_SUCCESSES: usize = 10;
 const TIMES_BEST: u64 = 3;
 
 /// The service of a run up to some time. It computes only what it is asked for.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Account<'a> {
     log: &'a Log,

@@ -11,7 +11,6 @@ const FEWEST_STEPS: usize = 20;
 const MOST_STEPS: usize = 100;
 
 /// A run in steps of equal length.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ServiceOverTime {
     /// The length of each.
@@ -21,7 +20,6 @@ pub struct ServiceOverTime {
 }
 
 /// The operations of one step.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServiceStep {
     /// Number of those that began.

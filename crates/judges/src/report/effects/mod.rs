@@ -19,7 +19,6 @@ use squall_core::plan::{Plan, Transport};
 use squall_core::trace::{Act, ActionKind};
 
 /// What a fault, a storm or a defence did.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Effect {

@@ -10,7 +10,6 @@ type Spell<'a> = &'a dyn Fn(&Assignment) -> String;
 
 impl Errors {
     /// The same errors for a text that these assignments have edited.
-    #[doc(hidden)]
     pub fn for_options(&self, given: &[Assignment], spell: Spell<'_>) -> Self {
         Self {
             problems: self.problems.iter().map(|problem| for_options(problem, given, spell)).collect(),
@@ -22,7 +21,6 @@ impl Errors {
 
 impl Warning {
     /// The same warning for a text that these assignments have edited.
-    #[doc(hidden)]
     pub fn for_options(&self, given: &[Assignment], spell: Spell<'_>) -> Self {
         Self(for_options(&self.0, given, spell))
     }

@@ -117,7 +117,6 @@ impl Entry {
     };
 
     /// The struct or enum that it holds, if any.
-    #[doc(hidden)]
     pub const fn inner(&self) -> Option<&'static Section> {
         self.rules.inner
     }

@@ -11,7 +11,6 @@ const LANGUAGES: [Language; 3] = [Language::Scenario, Language::Profile, Languag
 ///
 /// # Errors
 /// If no language has the word: a help that says what may be meant.
-#[doc(hidden)]
 pub fn look_up(word: &str, width: usize) -> Result<String, String> {
     let mut parts = Vec::new();
     for language in LANGUAGES {

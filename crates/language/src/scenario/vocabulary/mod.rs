@@ -12,7 +12,6 @@ mod tests;
 
 pub(in crate::scenario) use entry::Rules;
 pub use entry::{Default, Entry, Kind, Range, Section};
-#[doc(hidden)]
 pub use look_up::look_up;
 pub use render::{markdown, text};
 
