@@ -154,14 +154,9 @@ impl Interval {
         (samples.len() >= FEWEST_PAIRS && error > 0.0).then_some(Self { low: mean - half, high: mean + half })
     }
 
-    /// The 95 % interval of a share, from samples of a part and a whole each. `None` if fewer than [`FEWEST`]
-    /// wholes are above 0, or if all shares are equal.
-    pub fn of_share(samples: &[(u64, u64)]) -> Option<Self> {
-        let Self { low, high } = Self::of_ratio(samples)?;
-        Some(Self { low: low.min(1.0), high: high.min(1.0) })
-    }
-
-    /// The same for any ratio of two sums, such as the total length of outages and their number.
+    /// The 95 % interval of a ratio of two sums, such as the total length of outages and their number. Each
+    /// sample is a part and a whole. `None` if fewer than [`FEWEST`] wholes are above 0, or if all ratios are
+    /// equal.
     pub fn of_ratio(samples: &[(u64, u64)]) -> Option<Self> {
         let sum =
             |of: fn(&(u64, u64)) -> u64| samples.iter().map(|it| u128::from(of(it))).sum::<u128>() as f64;
@@ -466,7 +461,7 @@ mod tests {
         assert_eq!((Interval::of_mean(&samples[1..]), Missing::of(FEWEST - 1)), (None, Missing::TooFew));
         assert_eq!((Interval::of_mean(&[7; 100]), Missing::of(100)), (None, Missing::AllTheSame));
         assert_eq!((Interval::of_mean(&[]), mean(&[1, 2])), (None, Some(1.5)));
-        assert_eq!(Interval::of_share(&[(0, 0); 100]), None);
+        assert_eq!(Interval::of_ratio(&[(0, 0); 100]), None);
         let differences: Vec<i64> = (0..FEWEST_PAIRS as i64).collect();
         assert!(Interval::of_differences(&differences).is_some());
         assert_eq!(Interval::of_differences(&differences[1..]), None);
@@ -485,7 +480,7 @@ mod tests {
                         ((0..whole).filter(|_| below(stream.word(), 4) == 0).count() as u64, whole)
                     })
                     .collect();
-                Interval::of_share(&samples).map(|it| it.holds(0.25))
+                Interval::of_ratio(&samples).map(|it| it.holds(0.25))
             });
             let spans = share(3_000, |stream| {
                 let samples: Vec<(u64, u64)> = (0..count)

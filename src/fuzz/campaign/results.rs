@@ -300,17 +300,6 @@ impl Header {
     pub(crate) fn other_version(&self) -> Option<&str> {
         self.version.split(' ').next().filter(|version| *version != env!("CARGO_PKG_VERSION"))
     }
-
-    /// Checks that this version made the runs.
-    ///
-    /// # Errors
-    /// If another version made them.
-    pub fn is_of_this_version(&self) -> Result<(), Mismatch> {
-        match self.other_version() {
-            None => Ok(()),
-            Some(_) => Err(Mismatch::Version(self.version.clone(), env!("CARGO_PKG_VERSION").to_owned())),
-        }
-    }
 }
 
 impl Sample {

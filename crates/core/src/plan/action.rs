@@ -434,19 +434,6 @@ impl Action {
         })
     }
 
-    /// Its links, if it affects single messages.
-    pub const fn links_of_frames(&mut self) -> Option<&mut Shape> {
-        match self {
-            Self::Lose { links, .. }
-            | Self::Duplicate { links, .. }
-            | Self::Delay { links, .. }
-            | Self::Corrupt { links, .. }
-            | Self::Misdirect { links, .. }
-            | Self::Replay { links, .. } => Some(links),
-            _ => None,
-        }
-    }
-
     /// Whether it asks for a membership change.
     pub const fn changes_members(&self) -> bool {
         self.kind().changes_members()

@@ -61,10 +61,9 @@ pub struct Metrics {
     pub(crate) acts: Acts,
     operations: Log,
     standstills: Standstills,
-    /// The threshold of the windows in [`Served`], which is the minimum election timeout.
-    window_threshold: Duration,
-    /// The threshold of the standstills that are reported. Shorter ones may still explain an outage.
-    standstill_threshold: Duration,
+    /// The minimum election timeout. Shorter windows and standstills are not reported, but may still explain
+    /// an outage.
+    threshold: Duration,
     breakers: EachBreaker,
     inboxes: Inboxes,
     processors: Processors,
@@ -105,8 +104,7 @@ impl Metrics {
             acts: Acts::new(),
             operations: Log::new(plan),
             standstills: Standstills::new(threshold.min(NOTICEABLE_WAIT)).for_plan(plan),
-            window_threshold: threshold,
-            standstill_threshold: threshold,
+            threshold,
             breakers: EachBreaker::default(),
             inboxes: Inboxes::new(plan),
             processors: Processors::new(plan),
@@ -207,7 +205,7 @@ impl Metrics {
 
     /// The service in a run that ended at `end`.
     pub fn service(&self, end: Time) -> Served {
-        self.account(end).served(self.window_threshold)
+        self.account(end).served(self.threshold)
     }
 
     /// The account of service of a run that ended at `end`.
@@ -218,18 +216,14 @@ impl Metrics {
     /// The spans with an effective leader and without progress, in a run that ended at `end`.
     pub fn standstills(&self, end: Time) -> Vec<Standstill> {
         let mut all = self.all_standstills(end);
-        all.retain(|standstill| standstill.length() > self.standstill_threshold);
+        all.retain(|standstill| standstill.length() > self.threshold);
         all
     }
 
     /// The phases under a leader, in a run with these elections that ended at `end`.
     pub(crate) fn led_phases(&self, elections: &[Election], end: Time) -> Vec<LedPhase> {
-        let course = Course {
-            elections,
-            standstills: &self.all_standstills(end),
-            long_standstill: self.standstill_threshold,
-            negligible: self.operations.threshold,
-        };
+        let course =
+            Course { elections, standstills: &self.all_standstills(end), long_standstill: self.threshold };
         course.led_phases(&self.account(end))
     }
 
@@ -302,12 +296,6 @@ impl Metrics {
             overlaps.settle(at, &self.places);
         }
         overlaps.all(end)
-    }
-
-    pub(crate) fn set_outage_threshold(&mut self, threshold: Duration) {
-        self.standstills.threshold = threshold.min(NOTICEABLE_WAIT);
-        self.standstill_threshold = threshold;
-        self.operations.set_threshold(threshold);
     }
 
     /// The members according to the leader of the highest term, or else to the last leader.

@@ -5,7 +5,7 @@
 //! it committed nothing, and in the rest it committed in vain.
 
 use super::elections::Election;
-use super::service::{Account, ClientOutage, Window};
+use super::service::{Account, ClientOutage, NOTICEABLE_WAIT, Window};
 use super::standstills::Standstill;
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
@@ -28,8 +28,6 @@ pub(crate) struct Course<'a> {
     pub(crate) standstills: &'a [Standstill],
     /// A standstill above this length is a phase of its own, even if clients had no outage.
     pub(crate) long_standstill: Duration,
-    /// A phase up to this length is left out, unless its outage has no other.
-    pub(crate) negligible: Duration,
 }
 
 impl Course<'_> {
@@ -49,7 +47,7 @@ impl Course<'_> {
             let longest = phases.iter().copied().max_by_key(|phase| phase.stall.length());
             phases.retain(|phase| {
                 let is_pause = phase.has_committed && !account.was_asked(window(phase.stall.period()));
-                phase.stall.length() > self.negligible && !is_pause
+                phase.stall.length() > NOTICEABLE_WAIT && !is_pause
             });
             if phases.is_empty() && overlaps(outage.window(), &leaderless).next().is_none() {
                 phases.extend(longest);

@@ -72,7 +72,7 @@ impl StandstillSums {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Standstills {
     /// Shorter standstills are left out.
-    pub(crate) threshold: Duration,
+    threshold: Duration,
     /// The effective leader.
     leader: Option<NodeId>,
     /// The index of the last command that it appended.

@@ -14,7 +14,7 @@ use squall_core::collections::SortedSet;
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::plan::{Action, Expectation, Implementation, Plan};
 use squall_core::replica::{Hidden, Software, Topic};
-use squall_core::time::{Duration, Time};
+use squall_core::time::Time;
 use squall_core::trace::{Act, Body, DataLeft, Hindrance, Note, Observer, Record, Stimulus};
 use squall_core::view::View;
 
@@ -87,12 +87,6 @@ impl Judges {
     /// Leaves out the causes of outages and of failed elections. No verdict depends on them.
     pub fn without_causes(self) -> Self {
         Self { metrics: self.metrics.without_causes(), keeps_hindrances: false, ..self }
-    }
-
-    /// Makes every wait of clients above this length an outage, even if no operation fails or is late.
-    pub fn with_outage_threshold(mut self, threshold: Duration) -> Self {
-        self.metrics.set_outage_threshold(threshold);
-        self
     }
 
     /// The verdicts so far, as if the run ended here.

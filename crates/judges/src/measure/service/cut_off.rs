@@ -3,7 +3,7 @@
 //! A wait lies between two successes. So while one group is cut off and another asks now and then, each pause
 //! of the served group would seem to be an outage of everybody.
 
-use super::{Account, Operation, Selection, Window};
+use super::{Account, NOTICEABLE_WAIT, Operation, Selection, Window};
 
 impl Account<'_> {
     /// The noticeable waits of all clients in order of time, if some group was ever cut off.
@@ -35,7 +35,7 @@ impl Selection<'_> {
         for (place, group) in groups.iter().enumerate() {
             let others = || groups[..place].iter().chain(&groups[place + 1..]);
             let mut cut_off = Vec::new();
-            for wait in group.waits_longer_than(log.threshold) {
+            for wait in group.waits_longer_than(NOTICEABLE_WAIT) {
                 let parts = others().filter_map(|other| other.part_with_service(wait.window));
                 cut_off.extend(parts.min_by_key(|part| part.from));
             }

@@ -4,7 +4,7 @@
 //! A single client counts as **cut off** if its longest outage is more than twice as long as any wait of its
 //! group.
 
-use super::{Account, Kind, Selection, ServiceFigures, Window};
+use super::{Account, Kind, NOTICEABLE_WAIT, Selection, ServiceFigures, Window};
 use crate::measure::statistics::Summary;
 use squall_core::collections::SharedSort;
 use squall_core::ids::ClientId;
@@ -120,7 +120,7 @@ impl Group<'_> {
 
     /// The service of each of its clients that was cut off.
     fn cut_off(&self) -> Vec<GroupService> {
-        let shared = self.operations.waits_longer_than(self.operations.account.log.threshold);
+        let shared = self.operations.waits_longer_than(NOTICEABLE_WAIT);
         let longest_shared = shared.iter().map(|wait| wait.window.length()).max().unwrap_or_default();
         let limit = longest_shared.saturating_mul(2).max(LONGEST_MISHAP);
 

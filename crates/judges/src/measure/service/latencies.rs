@@ -5,7 +5,7 @@
 //! thousand fast ones. That is *coordinated omission*. So the omitted operations count too, each from the
 //! time at which it should have begun.
 
-use super::{Ending, Operation, Selection, Window, median, ranked};
+use super::{Ending, NOTICEABLE_WAIT, Operation, Selection, Window, median, ranked};
 use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
 
@@ -35,7 +35,7 @@ impl Selection<'_> {
     /// The latencies of the operations that began in a period, or should have.
     pub(crate) fn latencies(&self, period: Window) -> Latencies {
         let account = self.account;
-        let is_noticeable = |operation| account.duration_of(operation) > account.log.threshold;
+        let is_noticeable = |operation| account.duration_of(operation) > NOTICEABLE_WAIT;
 
         let mut latencies = Latencies::default();
         for operation in self.begun_in(period) {

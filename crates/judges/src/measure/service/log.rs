@@ -3,7 +3,7 @@
 //! Each takes 52 bytes. They are kept because the periods that matter are often known only afterwards.
 
 use super::waits::Wait;
-use super::{NOTICEABLE_WAIT, PATIENCE, Window};
+use super::{PATIENCE, Window};
 use squall_core::ids::{ClientId, OperationId, RecordId};
 use squall_core::plan::{Arrival, Plan};
 use squall_core::time::{Duration, Time};
@@ -66,10 +66,6 @@ pub(crate) struct Log {
     /// For each named group, the number of its last client. Clients are numbered in the order of their
     /// groups.
     last_of_groups: Vec<u32>,
-    /// The longest wait that goes unnoticed.
-    pub(crate) threshold: Duration,
-    /// A wait above this length is an outage even if clients are used to it.
-    pub(super) longest_tolerated: Option<Duration>,
     /// The time within which an operation has to succeed to count as service.
     pub(super) deadline: Duration,
     /// The time after which a client gives an operation up.
@@ -101,21 +97,12 @@ impl Log {
             last_latencies: Vec::new(),
             is_writer: Vec::new(),
             last_of_groups,
-            threshold: NOTICEABLE_WAIT,
-            longest_tolerated: None,
             deadline: plan.extras.deadline.unwrap_or(PATIENCE),
             timeout: plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout),
             think,
             known_outages: OnceLock::new(),
             quiet: quiet.filter(|quiet| quiet.from < quiet.to),
         }
-    }
-
-    /// Makes every wait above this length an outage.
-    pub(crate) fn set_threshold(&mut self, threshold: Duration) {
-        self.known_outages.take();
-        self.threshold = threshold.min(NOTICEABLE_WAIT);
-        self.longest_tolerated = Some(threshold);
     }
 
     /// Notes the beginning of an operation.

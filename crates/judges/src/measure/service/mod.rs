@@ -115,7 +115,7 @@ impl<'a> Account<'a> {
     #[inline]
     fn is_unserved(&self, operation: &Operation, now: Time) -> bool {
         let took = operation.ended.min(now).since(operation.began);
-        operation.has_failed_by(now) || (took > self.log.threshold && self.is_late(operation, took))
+        operation.has_failed_by(now) || (took > NOTICEABLE_WAIT && self.is_late(operation, took))
     }
 
     /// Whether an operation is late once it has taken this noticeable time.

@@ -1,6 +1,6 @@
 //! The operations of some clients, and how many of them succeeded.
 
-use super::{Account, Ending, Operation, Window};
+use super::{Account, Ending, NOTICEABLE_WAIT, Operation, Window};
 use squall_core::time::{Duration, Time};
 use std::cell::OnceCell;
 
@@ -128,7 +128,7 @@ impl<'a> Selection<'a> {
     /// a growing backlog the successes are slow too, so they excuse no more than the patience of clients.
     pub(super) fn is_overdue(&self, operation: &Operation) -> bool {
         let waited = self.account.duration_of(operation);
-        if waited <= self.account.log.threshold {
+        if waited <= NOTICEABLE_WAIT {
             return false;
         }
         let slowest = self.slowest_success.get_or_init(|| self.success_latencies().max().unwrap_or_default());

@@ -3,7 +3,7 @@
 //! A *wait* is a period in which clients want service and no operation succeeds. So each lies in a *gap*
 //! between two successes. A wait is an *outage* if it is noticeable, and its operations failed or were late.
 
-use super::{Account, Operation, PATIENCE, Selection};
+use super::{Account, NOTICEABLE_WAIT, Operation, PATIENCE, Selection};
 use squall_core::collections::SharedSort;
 use squall_core::time::{Duration, Time};
 
@@ -101,7 +101,7 @@ impl Selection<'_> {
             let later_successes = self.succeeded[next_success..].iter().map(|index| self.get(*index));
 
             // A read that slips through as the outage begins or ends does not show that reads went on.
-            let margin = self.account.log.threshold;
+            let margin = NOTICEABLE_WAIT;
             let served_reads = later_successes
                 .take_while(|success| success.ended + margin < to)
                 .any(|success| success.ended > from + margin);
@@ -123,9 +123,7 @@ impl Selection<'_> {
     }
 
     fn find_unserved_waits(&self) -> Vec<Wait> {
-        if self.account.log.longest_tolerated.is_none()
-            && !self.begun.iter().any(|index| self.account.is_unserved(self.get(*index), self.account.end))
-        {
+        if !self.begun.iter().any(|index| self.account.is_unserved(self.get(*index), self.account.end)) {
             return Vec::new();
         }
         let mut waits = self.noticeable_waits();
@@ -135,7 +133,7 @@ impl Selection<'_> {
 
     /// The waits above the threshold, for any success or for a successful write, in order of time.
     pub(super) fn noticeable_waits(&self) -> Vec<Wait> {
-        let of_all = self.waits_longer_than(self.account.log.threshold);
+        let of_all = self.waits_longer_than(NOTICEABLE_WAIT);
         joined([self.waits_of_writes(&of_all), of_all].concat())
     }
 
@@ -148,11 +146,11 @@ impl Selection<'_> {
             parts.max_by_key(|part| (part.window.length(), part.window.from))
         };
 
-        let mut waits = self.waits_longer_than(self.account.log.threshold);
+        let mut waits = self.waits_longer_than(NOTICEABLE_WAIT);
         if kind == Kind::Writes {
             waits = self.waits_of_writes(&waits);
         }
-        if longest(&waits).is_none_or(|wait| wait.window.length() <= self.account.log.threshold) {
+        if longest(&waits).is_none_or(|wait| wait.window.length() <= NOTICEABLE_WAIT) {
             // There is a short wait before nearly every success, so these are looked at only if need be.
             let is_near = |gap: Window| period.from <= gap.to && gap.from < period.to;
             waits.extend(
@@ -168,14 +166,14 @@ impl Selection<'_> {
         if self.begun_in(Window::ALWAYS).all(|operation| operation.is_write) {
             return of_all.to_vec();
         }
-        let mut waits = self.only(|operation| operation.is_write).waits_longer_than(log.threshold);
+        let mut waits = self.only(|operation| operation.is_write).waits_longer_than(NOTICEABLE_WAIT);
 
         // A client that hangs in a read begins no write. So writes also wait while writers get nothing.
         let is_of_writer = |operation: &Operation| log.is_writer[operation.client.slot()];
         if self.begun_in(Window::ALWAYS).all(is_of_writer) {
             waits.extend(of_all);
         } else {
-            waits.extend(self.only(is_of_writer).waits_longer_than(log.threshold));
+            waits.extend(self.only(is_of_writer).waits_longer_than(NOTICEABLE_WAIT));
         }
         joined(waits)
     }
@@ -214,7 +212,7 @@ impl Selection<'_> {
     /// Adds the waits of these operations within one gap.
     fn add_waits(&self, gap: Window, candidates: &[u32], is_last_gap: bool, waits: &mut Vec<Wait>) {
         let of_earlier_gaps = waits.len();
-        let is_noticeable = gap.length() > self.account.log.threshold;
+        let is_noticeable = gap.length() > NOTICEABLE_WAIT;
         let mut series = 0;
         let mut last_client = None;
 
@@ -265,7 +263,6 @@ impl Selection<'_> {
         };
         let one_is_enough = wait.has_failure || holds_up_loop || is_long;
         wait.unserved >= if one_is_enough { 1 } else { 2 }
-            || log.longest_tolerated.is_some_and(|limit| length > limit)
     }
 }
 
