@@ -116,8 +116,7 @@
 #[cfg(feature = "program")]
 pub mod cli;
 #[cfg(feature = "program")]
-#[doc(hidden)]
-pub mod compare;
+mod compare;
 #[cfg(feature = "program")]
 mod experiment;
 #[cfg(feature = "program")]
@@ -157,14 +156,6 @@ pub mod internal {
             Advice, AsItStands, Change, FIRST, Means, Measure, OfSetting, Recommendation, Rehearsal,
             RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, Versus, better, crash, grid, horizon, measures,
             one_way, other_options, other_timers, promising, quiet, thesis_rule,
-        };
-    }
-
-    /// `squall diff`.
-    pub mod diff {
-        pub use crate::compare::diff::{
-            Change, Columns, Counted, Difference, Document, FEWEST, Figure, Measured, OfCell, OfQuantity,
-            OfRun, OfScenario, OfStudy, Parameter, Ruling, Runs, Study, Turn, Values, Wish,
         };
     }
 

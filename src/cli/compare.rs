@@ -6,7 +6,7 @@ use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
 use crate::compare::implementations::{self, Work};
-use crate::render::json::{versioned, with_key};
+use crate::render::json::versioned;
 use crate::render::{html, markdown, text};
 use crate::system::files;
 use crate::system::files::create_folder;
@@ -75,22 +75,20 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
         .map(|read| implementations::Scenario { file: read.name(), plan: &read.plan })
         .collect();
     let work = Work::new(&scenarios, &implementations, seeds.clone());
-    let (ran, verdicts) = work.carry_out(arguments.jobs.threads(), arguments.quiet);
-    let comparison = work.comparison(&ran, command(arguments, &implementations, seeds));
+    let trials = work.carry_out(arguments.jobs.threads(), arguments.quiet);
+    let comparison = work.comparison(&trials, command(arguments, &implementations, seeds));
 
     let status = match comparison.interruption() {
         Some(_) => Status::Failed,
-        None if ran.iter().all(Vec::is_empty) => Status::BadInput,
+        None if comparison.runs == 0 => Status::BadInput,
         None => Status::Held,
     };
 
     let render = |form, layout: &text::Form<'_>| match form {
-        Form::Text => comparison.text(&verdicts, layout),
-        Form::Markdown => markdown::page_of(&comparison.title(), &comparison.blocks(&verdicts)),
-        Form::Html => html::page_of(&comparison.title(), &comparison.blocks(&verdicts)),
-        Form::Json => {
-            answer::with_verdict(with_key(&versioned(&comparison), "against_first", &verdicts), status) + "\n"
-        }
+        Form::Text => comparison.text(layout),
+        Form::Markdown => markdown::page_of(&comparison.title(), &comparison.blocks()),
+        Form::Html => html::page_of(&comparison.title(), &comparison.blocks()),
+        Form::Json => answer::with_verdict(versioned(&comparison), status) + "\n",
     };
     if let Some(out) = &arguments.out {
         Form::write_all(out, "comparison", render)?;

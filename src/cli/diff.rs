@@ -3,15 +3,13 @@
 use super::numbers::percentage;
 use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status, answer};
-use crate::compare::diff::{Difference, Document, Metrics};
-use crate::experiment::{Runner, Yardstick};
+use crate::compare::diff::{Difference, Document};
+use crate::experiment::Runner;
 use crate::fuzz::failure_modes::{Gate, SavedTable};
 use crate::render::json::versioned;
 use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
 use crate::system::files;
-use serde::Serialize;
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `squall diff`.
@@ -66,21 +64,20 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
             ));
         }
     };
-    let (difference, metrics) =
-        Difference::with_metrics(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
+    let difference = Difference::of(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let names = names.each_ref().map(String::as_str);
     let status = status(difference.regressed(), !difference.outcome().passes());
 
-    let (title, blocks) = difference.blocks(&metrics, names);
+    let (title, blocks) = difference.blocks(names);
     match arguments.printed.form {
         Form::Text if !arguments.full && !arguments.quiet => {
-            output.print(difference.screen(&metrics, names, &output.form()))?
+            output.print(difference.screen(names, &output.form()))?
         }
-        Form::Text => output.print(difference.text(&metrics, names, &output.form(), arguments.quiet))?,
+        Form::Text => output.print(difference.text(names, &output.form(), arguments.quiet))?,
         Form::Markdown => output.print(markdown::page_of(&title, &blocks))?,
         Form::Html => output.print(html::page_of(&title, &blocks))?,
-        Form::Json => answer::give_judged(document(&difference, &metrics, names), status),
+        Form::Json => answer::give_judged(difference.document(names), status),
     }
     Ok(status)
 }
@@ -152,21 +149,4 @@ fn read(path: &Path, output: &Output) -> Result<Report, Failure> {
         None => Ok(Report::OfRuns(Box::new(Document::parse(&text)?))),
     });
     report.map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
-}
-
-fn document(difference: &Difference, metrics: &Metrics, [old, new]: [&str; 2]) -> String {
-    #[derive(Serialize)]
-    struct Document<'a> {
-        old: &'a str,
-        new: &'a str,
-        regressed: bool,
-        same: bool,
-        #[serde(flatten)]
-        difference: &'a Difference,
-        metrics: &'a Metrics,
-        yardsticks: BTreeMap<&'a String, Option<Yardstick>>,
-    }
-    let (regressed, same) = (difference.regressed(), difference.is_nothing());
-    let yardsticks = metrics.iter().map(|(scenario, measured)| (scenario, measured.yardstick)).collect();
-    versioned(&Document { old, new, regressed, same, difference, metrics, yardsticks })
 }

@@ -6,5 +6,3 @@
 pub(crate) mod diff;
 pub(crate) mod implementations;
 pub(crate) mod study;
-
-pub use implementations::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfRuns, OfScenario, Ran};

@@ -46,5 +46,5 @@ pub(crate) use trial::{
     ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off, is_slower_than_outages,
 };
 pub(crate) use trials::{Failures, Figure, Trials};
-pub use values::{FEWEST, Ruling, Values, Wish};
+pub(crate) use values::{FEWEST, Ruling, Values, Wish};
 pub(crate) use yardstick::{Comparable, Yardstick};

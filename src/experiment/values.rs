@@ -7,7 +7,7 @@ use squall_core::statistics::{FEWEST_PAIRS, Interval};
 /// Which direction is an improvement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Wish {
+pub(crate) enum Wish {
     /// More is better.
     More,
     /// Less is better.
@@ -17,12 +17,12 @@ pub enum Wish {
 }
 
 /// An interval needs this many pairs.
-pub const FEWEST: usize = FEWEST_PAIRS;
+pub(crate) const FEWEST: usize = FEWEST_PAIRS;
 
 /// The conclusion from a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ruling {
+pub(crate) enum Ruling {
     /// The same for every seed.
     Same,
     /// The difference may be chance, given how many numbers are compared.
@@ -39,22 +39,22 @@ pub enum Ruling {
 
 /// A number before and after, over pairs of runs with the same seed.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Values {
+pub(crate) struct Values {
     /// Number of pairs.
-    pub pairs: u64,
+    pub(crate) pairs: u64,
     /// The old mean.
-    pub old: f64,
+    pub(crate) old: f64,
     /// The new mean.
-    pub new: f64,
+    pub(crate) new: f64,
     /// The mean of the paired differences.
-    pub difference: f64,
+    pub(crate) difference: f64,
     /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`] pairs, or if all differ by
     /// the same.
-    pub interval: Option<Interval>,
+    pub(crate) interval: Option<Interval>,
     /// The conclusion.
-    pub ruling: Ruling,
+    pub(crate) ruling: Ruling,
     /// Whether it is a regression.
-    pub regressed: bool,
+    pub(crate) regressed: bool,
 }
 
 impl Values {

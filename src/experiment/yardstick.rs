@@ -85,7 +85,7 @@ impl Comparable {
     }
 
     /// The yardsticks by which the run was measured. The last one is its own.
-    pub(crate) fn yardsticks(&self) -> Vec<Yardstick> {
+    fn yardsticks(&self) -> Vec<Yardstick> {
         let thresholds = self.by_threshold.iter().map(|figures| Some(figures.late_after_ns));
         let without_operations = self.by_threshold.is_empty().then_some(None);
         thresholds.chain(without_operations).map(|late_after_ns| Yardstick { late_after_ns }).collect()
@@ -95,15 +95,13 @@ impl Comparable {
 impl Yardstick {
     /// The yardstick for these sides; none if a run lacks the figures for one.
     pub(crate) fn for_sides<'a>(sides: impl IntoIterator<Item = &'a Trials>) -> Option<Self> {
-        let runs = sides.into_iter().flat_map(|trials| &trials.0);
-        Self::strictest(
-            runs.map(|trial| trial.yardstick.or_else(|| trial.comparable.as_ref()?.yardsticks().pop())),
-        )
+        Self::for_trials(sides.into_iter().flat_map(|trials| &trials.0))
     }
 
-    /// The one with the lowest threshold, given the yardstick of each run; none if a run has none.
-    pub(crate) fn strictest(of_runs: impl Iterator<Item = Option<Self>>) -> Option<Self> {
-        let all: Vec<Self> = of_runs.collect::<Option<_>>()?;
+    /// The one with the lowest threshold among those of these runs; none if a run has none.
+    pub(crate) fn for_trials<'a>(trials: impl Iterator<Item = &'a Trial>) -> Option<Self> {
+        let own = |trial: &Trial| trial.yardstick.or_else(|| trial.comparable.as_ref()?.yardsticks().pop());
+        let all: Vec<Self> = trials.map(own).collect::<Option<_>>()?;
         Some(Self { late_after_ns: all.iter().filter_map(|own| own.late_after_ns).min() })
     }
 
@@ -112,6 +110,14 @@ impl Yardstick {
         let mut trial = trial.clone();
         self.apply(&mut trial);
         trial
+    }
+
+    /// The same for a run from a report, which has only some thresholds; none if it lacks this one.
+    pub(crate) fn measure_stored(self, trial: &Trial) -> Option<Trial> {
+        // A run without operations has the same figures by any threshold.
+        let fits = |known: &Self| *known == self || known.late_after_ns.is_none();
+        let known = trial.comparable.as_ref()?.yardsticks().into_iter().find(fits)?;
+        Some(known.measure(trial))
     }
 
     /// Measures all these sides by one yardstick. It may be called again after further runs.

@@ -98,8 +98,9 @@ fn a_longer_election_timeout_is_a_regression_and_a_shorter_one_is_none() {
         (&json["regressed"], &json["same"], &json["scenarios"][0]["pairs"]),
         (&true.into(), &false.into(), &40.into())
     );
-    let figure = &json["scenarios"][0]["figures"][0];
-    assert_eq!((&figure["figure"], &figure["ruling"]), (&"leader_availability".into(), &"worse".into()));
+    let metrics = json["metrics"]["x"].as_array().expect("a list");
+    let figure = metrics.iter().find(|metric| metric["name"] == "leader availability").expect("a metric");
+    assert_eq!(figure["ruling"], "worse");
     assert!(figure["interval"]["high"].as_f64().expect("a number") < 0.0);
 
     for (form, parts) in [
@@ -146,7 +147,7 @@ fn both_kinds_of_report_say_the_same() {
         let json: serde_json::Value = serde_json::from_str(&stdout(&output)).expect("JSON");
         let of = &json["scenarios"][0];
         assert_eq!((&of["pairs"], &of["only_old"], &of["only_new"]), (&10.into(), &5.into(), &5.into()));
-        (output.status.code(), of["figures"].clone())
+        (output.status.code(), json["metrics"]["x"].clone())
     };
     assert_eq!(figures(&whole), figures(&sums));
     assert_eq!(figures(&[whole[0].clone(), sums[1].clone()]), figures(&sums), "also one of each kind");

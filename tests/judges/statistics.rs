@@ -1,21 +1,19 @@
-//! How often intervals and comparisons are right, over figures that real runs have. The seeds are fixed, so
-//! nothing here passes or fails by luck.
+//! How often intervals are right, over figures that real runs have. The seeds are fixed, so nothing here
+//! passes or fails by luck.
 
 use crate::common;
-use squall::internal::diff::{Difference, Document, Figure, OfRun, Runs};
 use squall_core::plan::Plan;
 use squall_core::rng::{Stream, below};
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, FEWEST_PAIRS, Interval};
-use squall_judges::report::{Metrics, RunVerdict};
-use std::collections::BTreeMap;
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval};
+use squall_judges::report::Metrics;
 
 /// Three nodes of which the leader crashes, in a network that loses some frames.
-fn crash(timeouts: &str) -> Plan {
-    common::plan(&format!(
+fn crash() -> Plan {
+    common::plan(
         r#"(format: 1, name: "x", duration: "4s", network: (default: (loss: 0.002)),
-            cluster: (voters: 3, raft: (heartbeat: "50ms", election_timeout: ({timeouts}))),
-            clients: (count: 2, arrival: OpenLoop(rate: 20.0)), faults: [(at: "2s", do: Crash(Leader))])"#
-    ))
+            cluster: (voters: 3, raft: (heartbeat: "50ms", election_timeout: ("150ms", "300ms"))),
+            clients: (count: 2, arrival: OpenLoop(rate: 20.0)), faults: [(at: "2s", do: Crash(Leader))])"#,
+    )
 }
 
 /// Five nodes in a storm of crashes.
@@ -85,7 +83,7 @@ fn intervals_hold_what_real_runs_have_from_the_least_number_of_seeds_on() {
         ("leader availability", |run| (run.simulated - run.without, run.simulated)),
         ("client availability", |run| (run.done, run.invoked)),
     ];
-    for (name, plan) in [("crash", crash(r#""150ms", "300ms""#)), ("storm", storm())] {
+    for (name, plan) in [("crash", crash()), ("storm", storm())] {
         let all = runs(&plan, 1_500);
         for (figure, of) in figures {
             let is_the_same = all.iter().filter(|run| of(run) == of(&all[0])).count() * 10 > all.len() * 9;
@@ -112,58 +110,4 @@ fn intervals_hold_what_real_runs_have_from_the_least_number_of_seeds_on() {
             assert!((93.0..=most).contains(&medians), "median {figure} of {name}: {medians} %");
         }
     }
-}
-
-/// A report on these runs, with seeds from 0 on.
-fn document(runs: &[Ran]) -> Document {
-    let share = |part: u64, whole: u64| (u128::from(part) * 1_000_000_000 / u128::from(whole.max(1))) as u64;
-    let of = |run: &Ran| OfRun {
-        implementation: "Squall".into(),
-        digest: format!("{run:?}"),
-        verdict: RunVerdict::Pass,
-        reason: None,
-        simulated: run.simulated,
-        figures: BTreeMap::from([
-            (Figure::LeaderAvailability, share(run.simulated - run.without, run.simulated)),
-            (Figure::ClientAvailability, share(run.done, run.invoked)),
-            (Figure::WithoutLeader, run.without),
-            (Figure::Elections, run.elections),
-        ]),
-        judged: BTreeMap::new(),
-        parameters: BTreeMap::new(),
-        counters: BTreeMap::new(),
-    };
-    let runs: Runs = (0..).zip(runs).map(|(seed, run)| (seed, of(run))).collect();
-    Document {
-        version: "0".into(),
-        scenarios: BTreeMap::from([("x".into(), runs)]),
-        study: None,
-        is_complete: true,
-    }
-}
-
-/// The percentage of comparisons that report a regression, for a given number of runs on each side.
-fn regressions(old: &[Ran], new: &[Ran], seeds: usize) -> f64 {
-    let regressed = (0..2_000).filter(|draw| {
-        let mut stream = Stream::new(*draw, "halves", 0, 0);
-        let [old, new] = [old, new].map(|all| document(&some(all, seeds, &mut stream)));
-        Difference::of(&old, &new, 0.0).expect("comparable").regressed()
-    });
-    regressed.count() as f64 / 20.0
-}
-
-#[test]
-#[ignore = "volume"]
-fn luck_is_seldom_taken_for_a_regression_and_a_worse_cluster_is_found() {
-    let usual = runs(&crash(r#""150ms", "300ms""#), 1_000);
-    let storm = runs(&storm(), 1_000);
-    for all in [&usual, &storm] {
-        for seeds in [FEWEST_PAIRS, 40] {
-            let wrong = regressions(all, all, seeds);
-            assert!(wrong <= 5.0, "{wrong} % with {seeds} seeds");
-        }
-    }
-    let worse = runs(&crash(r#""300ms", "600ms""#), 1_000);
-    let found = regressions(&usual, &worse, FEWEST_PAIRS);
-    assert!(found >= 95.0, "{found} %");
 }

@@ -4,19 +4,18 @@
 //! seeds, or the results of a study. A [`Difference`] compares two of them. This module uses no files,
 //! threads or clocks.
 //!
-//! Runs with the same seed are compared by the rules of `experiment`.
+//! `read` turns each run of a report into a trial, whichever release wrote it. Trials with the same seed are
+//! then compared by the rules of `experiment`.
 
 mod compare;
-mod figure;
 mod read;
+mod scenario;
 mod screen;
 mod study;
+#[cfg(test)]
+mod tests;
 mod text;
 mod values;
 
-pub use crate::experiment::{FEWEST, Ruling, Values, Wish};
-pub(crate) use compare::Metrics;
-pub use compare::{Change, Counted, Difference, OfScenario, Parameter, Turn};
-pub use figure::Figure;
-pub use read::{Document, OfRun, Runs};
-pub use study::{Columns, Measured, OfCell, OfQuantity, OfStudy, Study};
+pub(crate) use compare::Difference;
+pub(crate) use read::Document;

@@ -1,20 +1,21 @@
 //! The changes on one screen: the outcome, and only the figures that clearly changed.
 
-use super::compare::{Difference, Measured, Metrics, OfScenario, Parameter};
+use super::compare::Difference;
+use super::scenario::{OfScenario, Parameter};
 use crate::experiment::{Change, Ruling};
 use crate::render::page::{BAD, FAINT, Form, Grid, ODD, Page};
 use anstyle::Style;
 use squall_judges::report::format::counted;
 
 impl Difference {
-    pub(crate) fn screen(&self, metrics: &Metrics, [old, new]: [&str; 2], form: &Form<'_>) -> String {
+    pub(crate) fn screen(&self, [old, new]: [&str; 2], form: &Form<'_>) -> String {
         let mut last = Page::new(form);
         last.tolerance(self);
         last.outcome(self);
 
         let has_regressed = |one: &OfScenario| {
             one.verdicts.iter().any(|turn| turn.regressed)
-                || metrics[&one.scenario].changes.iter().any(|change| change.values.regressed)
+                || one.changes.iter().any(|change| change.values.regressed)
         };
         let mut scenarios: Vec<&OfScenario> = self.scenarios.iter().collect();
         scenarios.sort_by_key(|one| (!has_regressed(one), one.is_nothing()));
@@ -35,7 +36,7 @@ impl Difference {
             page.more(self.unpaired.len(), few, "unpaired scenario");
 
             for scenario in scenarios.iter().take(most) {
-                scenario.fill(&metrics[&scenario.scenario], page, most);
+                scenario.fill(page, most);
             }
             page.more(scenarios.len(), most, "scenario");
             self.study.iter().for_each(|study| study.fill_briefly(page, most));
@@ -46,7 +47,7 @@ impl Difference {
 }
 
 impl OfScenario {
-    fn fill(&self, Measured { changes, yardstick }: &Measured, page: &mut Page<'_>, most: usize) {
+    fn fill(&self, page: &mut Page<'_>, most: usize) {
         page.scenario_heading(self);
         if self.is_nothing() {
             return;
@@ -66,7 +67,7 @@ impl OfScenario {
                     Ruling::Better | Ruling::Worse | Ruling::Changed | Ruling::TooFew
                 )
         };
-        let mut telling: Vec<&Change> = changes.iter().filter(is_telling).collect();
+        let mut telling: Vec<&Change> = self.changes.iter().filter(is_telling).collect();
         if telling.is_empty() {
             return page.paragraph("No figure clearly changed.", Style::new());
         }
@@ -83,7 +84,7 @@ impl OfScenario {
         let is_judged = telling.iter().any(|change| change.values.ruling != Ruling::TooFew);
         page.grid(if is_judged { grid } else { grid.without(&[3]) });
         page.more(telling.len(), most, "figure");
-        page.yardstick(*yardstick);
+        page.yardstick(self.yardstick);
     }
 }
 

@@ -1,15 +1,18 @@
-//! The changes as text, Markdown and HTML.
+//! The changes as text, as a page and as JSON.
 
-use super::compare::{Difference, Measured, Metrics, OfScenario, Outcome, Parameter, Turn};
-use super::read::COUNTED_METRICS;
+use super::compare::{Difference, Outcome};
+use super::scenario::{Counted, OfScenario, Parameter, Turn};
 use super::values::LEGEND;
-use crate::experiment::{Change, FEWEST, Ruling};
+use crate::experiment::metric::FAILED_CALLS;
+use crate::experiment::{Change, FEWEST, Ruling, Yardstick};
 use crate::render::code_spans::as_code;
+use crate::render::json::versioned;
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
-use crate::render::{html, markdown};
 use anstyle::Style;
+use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_judges::report::format::{count, counted, percent, wrap};
+use std::collections::BTreeMap;
 
 /// Number of counters shown.
 const COUNTERS: usize = 20;
@@ -17,50 +20,46 @@ const COUNTERS: usize = 20;
 impl Difference {
     /// The difference as text; `names` are those of the two reports. With `brief` only the outcome and its
     /// reasons.
-    pub fn render(&self, names: [&str; 2], form: &Form<'_>, brief: bool) -> String {
-        self.text(&self.released_metrics(), names, form, brief)
-    }
-
-    pub(crate) fn text(&self, metrics: &Metrics, names: [&str; 2], form: &Form<'_>, brief: bool) -> String {
+    pub(crate) fn text(&self, names: [&str; 2], form: &Form<'_>, brief: bool) -> String {
         let mut page = Page::new(form);
         if !brief {
             let [old, new] = names;
             page.text += &format!("{} -> {}\n", page.styled(TITLE, old), page.styled(TITLE, new));
-            page.difference(self, metrics);
+            page.difference(self);
             page.gap();
         }
         page.conclusion(self);
         page.text
     }
 
-    /// The difference as Markdown, outcome first.
-    pub fn markdown(&self, names: [&str; 2]) -> String {
-        let (title, blocks) = self.blocks(&self.released_metrics(), names);
-        markdown::page_of(&title, &blocks)
-    }
+    /// The difference as a JSON document.
+    pub(crate) fn document(&self, [old, new]: [&str; 2]) -> String {
+        #[derive(Serialize)]
+        struct Document<'a> {
+            old: &'a str,
+            new: &'a str,
+            regressed: bool,
+            same: bool,
+            #[serde(flatten)]
+            difference: &'a Difference,
+            metrics: BTreeMap<&'a str, &'a [Change]>,
+            yardsticks: BTreeMap<&'a str, Option<Yardstick>>,
+        }
 
-    /// The difference as a self-contained HTML page.
-    pub fn html(&self, names: [&str; 2]) -> String {
-        let (title, blocks) = self.blocks(&self.released_metrics(), names);
-        html::page_of(&title, &blocks)
-    }
-
-    fn released_metrics(&self) -> Metrics {
-        let change =
-            |change: &super::Change| Change { metric: change.figure.metric(), values: change.values };
-        self.scenarios
-            .iter()
-            .map(|one| {
-                (
-                    one.scenario.clone(),
-                    Measured { changes: one.figures.iter().map(change).collect(), yardstick: None },
-                )
-            })
-            .collect()
+        let scenarios = || self.scenarios.iter();
+        versioned(&Document {
+            old,
+            new,
+            regressed: self.regressed(),
+            same: self.is_nothing(),
+            difference: self,
+            metrics: scenarios().map(|one| (&*one.scenario, &*one.changes)).collect(),
+            yardsticks: scenarios().map(|one| (&*one.scenario, one.yardstick)).collect(),
+        })
     }
 
     /// The title and the content of a page.
-    pub(crate) fn blocks(&self, metrics: &Metrics, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
+    pub(crate) fn blocks(&self, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
             page.paragraph(&format!("Old: {}. New: {}.", as_code(old), as_code(new)), Style::new());
             for regression in &self.regressions {
@@ -68,7 +67,7 @@ impl Difference {
             }
             let style = if self.regressed() { BAD } else { Style::new() };
             page.paragraph(&format!("Outcome: {}.", self.words()), style);
-            page.difference(self, metrics);
+            page.difference(self);
         });
         (format!("Difference: {}", self.words()), blocks)
     }
@@ -96,10 +95,10 @@ impl Page<'_> {
         }
     }
 
-    fn difference(&mut self, of: &Difference, metrics: &Metrics) {
+    fn difference(&mut self, of: &Difference) {
         self.versions(of);
         for scenario in &of.scenarios {
-            self.scenario(scenario, &metrics[&scenario.scenario]);
+            self.scenario(scenario);
         }
         if let Some(study) = &of.study {
             study.fill(self);
@@ -125,7 +124,7 @@ impl Page<'_> {
         }
     }
 
-    fn scenario(&mut self, of: &OfScenario, Measured { changes, yardstick }: &Measured) {
+    fn scenario(&mut self, of: &OfScenario) {
         self.scenario_heading(of);
         if of.is_nothing() {
             return;
@@ -135,9 +134,9 @@ impl Page<'_> {
         if of.same == of.pairs {
             return;
         }
-        self.figures(changes);
-        self.yardstick(*yardstick);
-        self.counters(of, changes);
+        self.figures(&of.changes);
+        self.yardstick(of.yardstick);
+        self.counters(of);
     }
 
     /// A line for each parameter that changed.
@@ -188,18 +187,18 @@ impl Page<'_> {
         self.legend(&LEGEND);
     }
 
-    fn counters(&mut self, of: &OfScenario, changes: &[Change]) {
-        let mut shown: Vec<_> = of.counters.iter().filter(|it| it.ruling != Ruling::NoneShown).collect();
-        for (name, metric, _) in COUNTED_METRICS {
-            shown.retain(|counter| {
-                counter.name != name || changes.iter().all(|change| change.metric != metric)
-            });
+    fn counters(&mut self, of: &OfScenario) {
+        let mut shown: Vec<_> =
+            of.counters.iter().filter(|counter| counter.ruling != Ruling::NoneShown).collect();
+        if of.changes.iter().any(|change| change.metric == FAILED_CALLS) {
+            // The table of figures has that one.
+            shown.retain(|counter| counter.name != "calls_failed");
         }
         if shown.is_empty() {
             return;
         }
         // The greatest relative changes come first.
-        let share = |it: &&super::Counted| it.new.abs_diff(it.old) as f64 / it.old.max(it.new).max(1) as f64;
+        let share = |it: &&Counted| it.new.abs_diff(it.old) as f64 / it.old.max(it.new).max(1) as f64;
         shown.sort_shared_by(|a, b| share(b).total_cmp(&share(a)).then_with(|| a.name.cmp(&b.name)));
         self.gap();
         let mut grid =

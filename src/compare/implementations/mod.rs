@@ -1,7 +1,7 @@
 //! The same scenarios and seeds with several implementations, side by side.
 //!
-//! [`Ran`] is one run, [`Comparison`] the result of all, with paired differences from the first
-//! implementation. `work` makes the runs; the rest uses no files, threads or clocks.
+//! A `Comparison` sums up the trials of each implementation, with paired differences from the first one.
+//! [`Work`] makes the runs; the rest uses no files, threads or clocks.
 //!
 //! **All implementations run the same plan with the same seeds.** What an implementation can't express is
 //! marked in its cell. A comparison has no exit code of its own, since a scenario may expect the behaviour of
@@ -11,6 +11,4 @@ mod comparison;
 mod text;
 mod work;
 
-pub(crate) use comparison::Verdict;
-pub use comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfRuns, OfScenario, Ran};
 pub(crate) use work::{Scenario, Work};

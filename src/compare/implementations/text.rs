@@ -1,13 +1,13 @@
 //! A comparison as text, Markdown and HTML.
 
 use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario, Verdict};
-use crate::compare::diff::{FEWEST, Figure, Ruling};
 use crate::experiment::metric::{
-    COLD_START, DOWNTIME, FAILOVER, LONGEST_OUTAGE, MESSAGES, THROUGHPUT, UNFINISHED_FAILOVERS,
+    CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, LEADER_AVAILABILITY, LONGEST_OUTAGE, MESSAGES,
+    THROUGHPUT, UNFINISHED_FAILOVERS,
 };
+use crate::experiment::{FEWEST, Metric, Ruling};
 use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
-use crate::render::{html, markdown};
 use anstyle::Style;
 use squall_core::statistics::{self, Interval};
 use squall_judges::report::format::count;
@@ -21,29 +21,15 @@ const SEEDS: usize = 10;
 
 impl Comparison {
     /// The comparison as text.
-    pub fn render(&self, form: &Form<'_>) -> String {
-        self.text(&[], form)
-    }
-
-    pub(crate) fn text(&self, verdicts: &[Verdict], form: &Form<'_>) -> String {
+    pub(crate) fn text(&self, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         page.text += &format!("{}: {}\n", page.styled(TITLE, NAME), self.implementations.join(", "));
-        page.comparison(self, verdicts);
+        page.comparison(self);
         page.text
     }
 
-    /// The comparison as Markdown.
-    pub fn markdown(&self) -> String {
-        markdown::page_of(&self.title(), &self.blocks(&[]))
-    }
-
-    /// The comparison as a self-contained HTML page.
-    pub fn html(&self) -> String {
-        html::page_of(&self.title(), &self.blocks(&[]))
-    }
-
     /// How far the comparison came, if it was interrupted.
-    pub fn interruption(&self) -> Option<Interruption> {
+    pub(crate) fn interruption(&self) -> Option<Interruption> {
         (self.runs < self.planned).then_some(Interruption { runs: self.runs, planned: Some(self.planned) })
     }
 
@@ -51,8 +37,8 @@ impl Comparison {
         format!("{NAME}: {}", self.implementations.join(", "))
     }
 
-    pub(crate) fn blocks(&self, verdicts: &[Verdict]) -> Vec<Block> {
-        blocks(NO_KINDS, |page| page.comparison(self, verdicts))
+    pub(crate) fn blocks(&self) -> Vec<Block> {
+        blocks(NO_KINDS, |page| page.comparison(self))
     }
 
     /// A table with a column for each implementation.
@@ -62,7 +48,7 @@ impl Comparison {
 }
 
 impl Page<'_> {
-    fn comparison(&mut self, of: &Comparison, verdicts: &[Verdict]) {
+    fn comparison(&mut self, of: &Comparison) {
         self.paragraph(
             "Every implementation ran the same scenarios and seeds. A run passes if all safety rules and the scenario's expectations \
              hold; a scenario may expect behaviour that only some implementations have.",
@@ -83,7 +69,7 @@ impl Page<'_> {
         self.overview(of);
         self.leaders(of);
         for scenario in &of.scenarios {
-            let verdicts = verdicts.iter().filter(|verdict| verdict.file == scenario.file);
+            let verdicts = of.against_first.iter().filter(|verdict| verdict.file == scenario.file);
             self.one_scenario(of, scenario, &Vec::from_iter(verdicts));
         }
         self.gap();
@@ -109,13 +95,15 @@ impl Page<'_> {
             return;
         }
 
-        let figure = Figure::LeaderAvailability;
         self.heading("Leaders", "the share of the time with a leader");
         let mut grid = of.head("scenario");
         for scenario in &of.scenarios {
             let mut row = vec![scenario.scenario.clone()];
             for cell in &scenario.cells {
-                row.push(cell.figure(figure).map_or("-".into(), |share| figure.metric().text(share.mean)));
+                row.push(
+                    cell.figure(LEADER_AVAILABILITY)
+                        .map_or("-".into(), |share| share.metric.text(share.mean)),
+                );
             }
             grid.rows.push(row);
         }
@@ -146,7 +134,7 @@ impl Page<'_> {
         push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
 
         // A leader is of no use if it serves nobody, so the clients come first.
-        push_figure(&mut grid, all, of, Figure::ClientAvailability);
+        push_figure(&mut grid, all, of, CLIENT_AVAILABILITY);
         for metric in
             [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES, COLD_START, FAILOVER, UNFINISHED_FAILOVERS]
         {
@@ -159,8 +147,8 @@ impl Page<'_> {
             let others = others.map(|values| values.map_or("-".into(), |values| metric.text(values.new)));
             grid.rows.push([metric.name.into(), metric.text(any.old)].into_iter().chain(others).collect());
         }
-        for figure in FIGURES.into_iter().filter(|figure| *figure != Figure::ClientAvailability) {
-            push_figure(&mut grid, all, of, figure);
+        for (metric, _) in FIGURES.into_iter().filter(|(metric, _)| *metric != CLIENT_AVAILABILITY) {
+            push_figure(&mut grid, all, of, metric);
         }
         self.grid(grid);
 
@@ -228,18 +216,17 @@ impl Page<'_> {
 
 /// Adds the rows of a figure: its value and its difference from the first implementation, each with an
 /// interval if there is one.
-fn push_figure(grid: &mut Grid, all: &Comparison, scenario: &OfScenario, figure: Figure) {
-    let results: Vec<Option<&OfFigure>> = scenario.cells.iter().map(|cell| cell.figure(figure)).collect();
-    let metric = figure.metric();
+fn push_figure(grid: &mut Grid, all: &Comparison, scenario: &OfScenario, metric: Metric) {
+    let results: Vec<Option<&OfFigure>> = scenario.cells.iter().map(|cell| cell.figure(metric)).collect();
     let has_width = |interval: &Interval| interval.low < interval.high;
     let bounds =
         |interval: Interval| plain(format!("{} - {}", metric.text(interval.low), metric.text(interval.high)));
 
-    push_known(grid, figure.name(), &results, "-", |result| Some(plain(metric.text(result.mean))));
+    push_known(grid, metric.name, &results, "-", |result| Some(plain(metric.text(result.mean))));
     push_known(grid, "  95 %", &results, "", |result| result.interval.map(bounds));
 
     let against_first = format!("  against {}", all.implementations.first().unwrap_or(&""));
-    push_known(grid, &against_first, &results, "", |result| Some(versus(figure, result.against?)));
+    push_known(grid, &against_first, &results, "", |result| Some(versus(metric, result.against?)));
     push_known(grid, "  95 %", &results, "", |result| {
         let interval = result.against?.interval.filter(has_width)?;
         Some(plain(format!("{} to {}", metric.difference(interval.low), metric.difference(interval.high))))
@@ -287,11 +274,11 @@ fn interrupted(of: &Comparison, interruption: Interruption) -> String {
 /// A cell of the overview.
 fn in_short(cell: &Cell, seeds: u64) -> (String, Style) {
     let (text, style) = verdict(cell, seeds);
-    let Some(share) = cell.figure(Figure::ClientAvailability) else { return (text, style) };
+    let Some(share) = cell.figure(CLIENT_AVAILABILITY) else { return (text, style) };
 
     // The share goes on a line of its own unless the verdict is a single word.
     let gap = if text.contains(char::is_whitespace) { '\n' } else { ' ' };
-    (format!("{text},{gap}{}", share.figure.metric().text(share.mean)), style)
+    (format!("{text},{gap}{}", share.metric.text(share.mean)), style)
 }
 
 /// The verdicts of a cell, one on each line.
@@ -343,8 +330,8 @@ fn seeds(all: &[u64]) -> String {
 }
 
 /// A difference and its conclusion.
-fn versus(figure: Figure, of: Against) -> (String, Style) {
-    let difference = figure.metric().difference(of.difference);
+fn versus(metric: Metric, of: Against) -> (String, Style) {
+    let difference = metric.difference(of.difference);
     match of.ruling {
         Ruling::Same => ("the same".into(), FAINT),
         Ruling::TooFew => (difference, FAINT),

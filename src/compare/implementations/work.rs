@@ -1,12 +1,12 @@
 //! Makes the runs of a comparison.
 
-use super::{Cell, Comparison, FIGURES, OfRuns, OfScenario, Ran, Verdict};
+use super::comparison::{Cell, Comparison, OfRuns, OfScenario, Verdict};
 use crate::experiment::ranking::{Combination, Setup, rank_pair};
 use crate::experiment::{self, Runner, Trial, Trials, Yardstick};
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{self, Progress};
-use squall_judges::report::Report;
+use squall_judges::report::{arguments_for, program_for, shell_word};
 use squall_language::adapters;
 use std::ops::Range;
 
@@ -23,6 +23,15 @@ struct Pairing<'a> {
     plan: Plan,
     /// What the implementation can't express. The pairing is run only if that is nothing.
     lacking: Vec<Lacking>,
+}
+
+impl Pairing<'_> {
+    /// The command that repeats the run of a seed. It names the implementation, as the file may name another.
+    fn replay(&self, seed: u64) -> String {
+        let implementation = self.plan.cluster.implementation;
+        let (program, file) = (program_for(implementation), arguments_for(self.file));
+        format!("{program} run {file} --seed {seed} --implementation {}", shell_word(implementation.name()))
+    }
 }
 
 /// The runs to make.
@@ -67,8 +76,8 @@ impl<'a> Work<'a> {
     }
 
     /// Makes all runs, until interrupted. Each seed is run with all implementations before the next, so that
-    /// the results can be compared at any time.
-    pub(crate) fn carry_out(&self, threads: usize, quiet: bool) -> (Vec<Vec<Ran>>, Vec<Verdict>) {
+    /// the results can be compared at any time. Returns the trials of each pairing.
+    pub(crate) fn carry_out(&self, threads: usize, quiet: bool) -> Vec<Trials> {
         let each = self.implementations.len() as u64;
 
         // Pieces are ordered by scenario, then by seed, then by implementation.
@@ -78,34 +87,17 @@ impl<'a> Work<'a> {
             (row * each + column) as usize
         };
         let work = |piece: u64| {
-            let Pairing { file, plan, lacking } = &self.pairings[place(piece)];
+            let Pairing { plan, lacking, .. } = &self.pairings[place(piece)];
             let seed = self.first_seed(plan) + piece / each % self.seeds();
-            lacking.is_empty().then(|| {
-                let report = runner::extended_report(&Plan { seed, ..plan.clone() });
-                let trial = Trial::of(&report);
-                (trial, Ran::of(&Report { file: Some((*file).to_owned()), ..report.report }))
-            })
+            lacking.is_empty().then(|| Trial::of(&runner::extended_report(&Plan { seed, ..plan.clone() })))
         };
 
-        let mut ran = vec![Vec::new(); self.pairings.len()];
         let mut trials = vec![Trials::default(); self.pairings.len()];
         let pieces = self.pairings.len() as u64 * self.seeds();
-        Runner::new(threads, !quiet).each(pieces, Progress::of_runs, work, |piece, made| {
-            let (trial, run) = made.unzip();
+        Runner::new(threads, !quiet).each(pieces, Progress::of_runs, work, |piece, trial| {
             trials[place(piece)].0.extend(trial);
-            ran[place(piece)].extend(run);
         });
-
-        trials.iter_mut().for_each(Trials::judge_together);
-        for sides in trials.chunks_mut(each as usize) {
-            let yardstick = Yardstick::for_sides(&*sides);
-            sides.iter_mut().for_each(|side| *side = side.measured_by(yardstick));
-        }
-        for (run, trial) in ran.iter_mut().flatten().zip(trials.iter().flat_map(|side| &side.0)) {
-            (run.verdict, run.reason) = (trial.verdict, trial.failure.clone());
-            run.figures = FIGURES.map(|figure| (figure.metric().value)(trial));
-        }
-        (ran, self.verdicts(&trials))
+        trials
     }
 
     /// Compares each further implementation with the first. `trials` has the runs of each pairing.
@@ -125,18 +117,16 @@ impl<'a> Work<'a> {
         verdicts
     }
 
-    /// Number of seeds that every implementation has run, of those that can express the scenario; all seeds
-    /// if none can.
-    fn done(&self, pairings: &[Pairing<'_>], ran: &[Vec<Ran>]) -> u64 {
-        let able = pairings.iter().zip(ran).filter(|(pairing, _)| pairing.lacking.is_empty());
-        able.map(|(_, runs)| runs.len() as u64).min().unwrap_or(self.seeds())
-    }
-
-    /// Compares the runs, which `ran` has for each pairing. `command` repeats the comparison.
-    pub(crate) fn comparison(&self, ran: &[Vec<Ran>], command: String) -> Comparison {
+    /// Compares the trials that were `made` for each pairing. `command` repeats the comparison.
+    pub(crate) fn comparison(&self, made: &[Trials], command: String) -> Comparison {
         let each = self.implementations.len();
-        let rows = self.pairings.chunks(each).zip(ran.chunks(each));
-        let scenarios: Vec<OfScenario> = rows.filter_map(|(pairings, ran)| self.row(pairings, ran)).collect();
+        let mut judged = made.to_vec();
+        judged.iter_mut().for_each(Trials::judge_together);
+        judged.chunks_mut(each).for_each(Yardstick::align);
+
+        let rows = self.pairings.chunks(each).zip(made.chunks(each)).zip(judged.chunks(each));
+        let scenarios =
+            Vec::from_iter(rows.filter_map(|((pairings, made), judged)| self.row(pairings, made, judged)));
 
         let files = self.pairings.iter().step_by(each).map(|pairing| pairing.file.to_owned());
         let not_reached = files.filter(|file| scenarios.iter().all(|row| row.file != *file)).collect();
@@ -145,38 +135,46 @@ impl<'a> Work<'a> {
             packages: self.implementations.iter().copied().map(adapters::package).collect(),
             command,
             planned: self.count(),
-            runs: ran.iter().map(Vec::len).sum::<usize>() as u64,
+            runs: made.iter().map(Trials::seeds).sum(),
             scenarios,
             not_reached,
+            against_first: self.verdicts(&judged),
         }
     }
 
     /// Compares the runs of one scenario, up to the last seed that every implementation has run. None if
-    /// there is no such seed.
-    fn row(&self, pairings: &[Pairing<'_>], ran: &[Vec<Ran>]) -> Option<OfScenario> {
+    /// there is no such seed. The trials are given as they were `made`, and as they were `judged` together.
+    fn row(&self, pairings: &[Pairing<'_>], made: &[Trials], judged: &[Trials]) -> Option<OfScenario> {
         let Pairing { file, plan, .. } = pairings.first()?;
-        let seeds = self.done(pairings, ran);
+        let first_seed = self.first_seed(plan);
+        let able = pairings.iter().zip(made).filter(|(pairing, _)| pairing.lacking.is_empty());
+        let seeds = able.map(|(_, runs)| runs.seeds()).min().unwrap_or(self.seeds());
         if seeds == 0 {
             return None;
         }
 
-        // Each further implementation is compared with the first.
-        let ran: Vec<&[Ran]> = ran.iter().map(|runs| &runs[..runs.len().min(seeds as usize)]).collect();
-        let first = ran.first().copied().filter(|runs| !runs.is_empty());
         let mut cells = Vec::new();
-        for (column, (pairing, runs)) in pairings.iter().zip(ran).enumerate() {
-            cells.push(if pairing.lacking.is_empty() {
-                Cell::Runs(OfRuns::new(runs, first.filter(|_| column > 0)))
-            } else {
-                Cell::CannotExpress(pairing.lacking.clone())
-            });
+        let no_runs = Trials::default();
+        for (column, pairing) in pairings.iter().enumerate() {
+            if !pairing.lacking.is_empty() {
+                cells.push(Cell::CannotExpress(pairing.lacking.clone()));
+                continue;
+            }
+
+            // A run that lacks a verdict only together with the others would pass if it were repeated.
+            let fails_alone = |seed: u64| !made[column].0[(seed - first_seed) as usize].passes();
+            let replay = |seed| fails_alone(seed).then(|| pairing.replay(seed));
+
+            let runs = Trials(judged[column].0[..seeds as usize].to_vec());
+            let first = if column > 0 { &judged[0] } else { &no_runs };
+            cells.push(Cell::Runs(OfRuns::new(&runs, first, first_seed, &replay)));
         }
 
         Some(OfScenario {
             scenario: plan.name.clone(),
             about: plan.description(),
             file: (*file).to_owned(),
-            first_seed: self.first_seed(plan),
+            first_seed,
             seeds,
             cells,
         })
@@ -189,7 +187,6 @@ mod tests {
     use crate::experiment::Ruling;
     use crate::experiment::metric::LEADERLESS;
     use crate::render::page::FILED;
-    use squall_judges::report::RunVerdict;
 
     /// An interrupted comparison covers only seeds that all implementations have run.
     #[test]
@@ -199,19 +196,10 @@ mod tests {
         let scenarios = ["a.ron", "b.ron"].map(|path| Scenario { file: path.into(), plan: &plan });
         let implementations = [Implementation::Squall; 2];
         let work = Work::new(&scenarios, &implementations, Some(7..12));
-        let runs = |seeds: Range<u64>| -> Vec<Ran> {
-            let run = |seed| Ran {
-                seed,
-                verdict: RunVerdict::Pass,
-                reason: None,
-                replay: None,
-                figures: [None, Some(seed), None, None],
-            };
-            seeds.map(run).collect()
-        };
-        let compared = |ran: [Vec<Ran>; 4]| work.comparison(&ran, String::new());
+        let runs = |seeds: Range<u64>| Trials(seeds.map(|_| Trial::default()).collect());
+        let compared = |made: [Trials; 4]| work.comparison(&made, String::new());
         let seeds = |of: &Comparison| of.scenarios.iter().map(|it| it.seeds).collect::<Vec<_>>();
-        let cut = compared([runs(7..10), runs(7..9), Vec::new(), Vec::new()]);
+        let cut = compared([runs(7..10), runs(7..9), runs(7..7), runs(7..7)]);
         assert_eq!(seeds(&cut), [2], "the second scenario was not begun");
         assert_eq!(
             cut.interruption().map(|it| it.to_string()).as_deref(),
@@ -221,13 +209,13 @@ mod tests {
             let Cell::Runs(runs) = cell else { panic!("it can be expressed") };
             assert_eq!((runs.verdicts[0].runs, runs.figures[0].runs), (2, 2));
         }
-        let text = cut.render(&FILED);
+        let text = cut.text(&FILED);
         assert!(text.contains("was interrupted after 5 of 20 runs") && text.contains("Not reached: b.ron."));
         let whole = compared([runs(7..12), runs(7..12), runs(7..12), runs(7..12)]);
         assert_eq!((seeds(&whole), whole.interruption()), (vec![5, 5], None));
-        let none = compared([runs(7..8), Vec::new(), Vec::new(), Vec::new()]);
+        let none = compared([runs(7..8), runs(7..7), runs(7..7), runs(7..7)]);
         assert!(none.scenarios.is_empty() && none.interruption().is_some());
-        let text = none.render(&FILED);
+        let text = none.text(&FILED);
         assert!(text.contains("reached: a.ron, b.ron.") && !text.contains("Overview"), "{text}");
     }
 
@@ -246,17 +234,7 @@ mod tests {
             verdicts[0].comparison.metrics.iter().find(|change| change.metric == LEADERLESS).unwrap();
         assert_eq!((change.values.difference, change.values.ruling), (300e6, Ruling::Worse));
 
-        let ran = leaderless_ns.map(|leaderless| {
-            let figures = [None, Some(leaderless), None, None];
-            Vec::from_iter((0..10).map(|seed| Ran {
-                seed,
-                verdict: RunVerdict::Pass,
-                reason: None,
-                replay: None,
-                figures,
-            }))
-        });
-        let text = work.comparison(&ran, String::new()).render(&FILED);
+        let text = work.comparison(&trials, String::new()).text(&FILED);
         assert!(text.contains("+300ms, worse"), "{text}");
     }
 }

@@ -1,7 +1,7 @@
 //! Compares two reports of a study.
 
-use super::read::{Columns, Measured, Study};
-use crate::compare::diff::compare::{Parameter, parameters};
+use super::read::{Cell, Columns, Measured, Study};
+use crate::compare::diff::scenario::{Parameter, parameters};
 use crate::compare::study::FAILOVER;
 use crate::compare::study::Kind;
 use crate::experiment::metric::{
@@ -21,68 +21,68 @@ const JUDGED: [&str; 3] = ["total", "unfinished", FAILOVER];
 
 /// The changes in a study.
 #[derive(Clone, Debug, Serialize)]
-pub struct OfStudy {
+pub(in crate::compare::diff) struct OfStudy {
     /// Its name.
-    pub study: String,
+    pub(super) study: String,
     /// The names of the axes.
-    pub axes: Vec<String>,
+    pub(super) axes: Vec<String>,
     /// The scenario's parameters that changed.
-    pub parameters: Vec<Parameter>,
+    pub(super) parameters: Vec<Parameter>,
     /// Whether the scenario changed at all.
-    pub scenario_differs: bool,
+    pub(super) scenario_differs: bool,
     /// Number of cells in both reports.
-    pub cells: u64,
+    pub(super) cells: u64,
     /// Number of seeds in both reports, for each cell.
-    pub seeds: u64,
+    pub(super) seeds: u64,
     /// Messages about what could not be compared.
-    pub unpaired: Vec<String>,
+    pub(super) unpaired: Vec<String>,
     /// Cells in which the number of panics changed. That alone is no regression.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub panicked: Vec<Panicked>,
+    pub(super) panicked: Vec<Panicked>,
     /// The cells that were safe, and now have trials that break a safety rule.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub newly_unsafe: Vec<Vec<String>>,
+    pub(super) newly_unsafe: Vec<Vec<String>>,
     /// Whether a cell of the old report is missing from the new one.
     #[serde(skip)]
-    pub lacks: bool,
+    pub(in crate::compare::diff) lacks: bool,
     /// The changes of each quantity; the first is whether runs finish.
-    pub quantities: Vec<OfQuantity>,
+    pub(super) quantities: Vec<OfQuantity>,
 }
 
 /// Panics in a cell: number of trials with one, and of all trials.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Panicked {
+pub(super) struct Panicked {
     /// The cell's value on each axis.
     #[serde(rename = "values")]
-    pub place: Vec<String>,
+    pub(super) place: Vec<String>,
     /// In the old report.
-    pub old: [u64; 2],
+    pub(super) old: [u64; 2],
     /// In the new one.
-    pub new: [u64; 2],
+    pub(super) new: [u64; 2],
 }
 
 /// The changes of a quantity.
 #[derive(Clone, Debug, Serialize)]
-pub struct OfQuantity {
+pub(super) struct OfQuantity {
     /// Its name.
-    pub name: String,
+    pub(super) name: String,
     /// What kind of number it is.
-    pub kind: Kind,
+    pub(super) kind: Kind,
     /// Its definition.
-    pub meaning: String,
+    pub(super) meaning: String,
     /// The changes in each cell.
-    pub cells: Vec<OfCell>,
+    pub(super) cells: Vec<OfCell>,
 }
 
 /// A quantity in a cell, before and after.
 #[derive(Clone, Debug, Serialize)]
-pub struct OfCell {
+pub(super) struct OfCell {
     /// The cell's value on each axis.
     #[serde(rename = "values")]
-    pub place: Vec<String>,
+    pub(super) place: Vec<String>,
     /// Its values.
     #[serde(flatten)]
-    pub values: Values,
+    pub(super) values: Values,
 }
 
 impl OfStudy {
@@ -141,8 +141,8 @@ impl OfStudy {
             scenario_differs: has_both_scenarios && old.scenario != new.scenario,
             cells: common.len() as u64,
             seeds: seeds.end - seeds.start,
-            panicked: panicked(old, new),
-            newly_unsafe: newly_unsafe(old, new),
+            panicked: panicked(&common),
+            newly_unsafe: newly_unsafe(&common),
             lacks: !gone.is_empty(),
             unpaired,
             quantities,
@@ -186,7 +186,8 @@ fn discount_cold_start(quantities: &mut [OfQuantity], apparent: Ruling) {
 
 /// A cell that both reports have, with its values by quantity and then by common seed.
 struct CommonCell<'a> {
-    place: &'a [String],
+    /// The whole cell in the old report, and in the new one.
+    stored: [&'a Cell; 2],
     old: Vec<&'a [Option<u64>]>,
     new: Vec<&'a [Option<u64>]>,
 }
@@ -199,14 +200,14 @@ fn common_cells<'a>(old: &'a Study, new: &'a Study, seeds: &Range<u64>) -> Vec<C
         columns.iter().map(|column| &column[from..to]).collect()
     };
 
-    let before: BTreeMap<_, _> = old.cells.iter().map(|(place, columns)| (place, columns)).collect();
+    let before: BTreeMap<_, _> = old.cells.iter().map(|cell| (&cell.place, cell)).collect();
     let mut common = Vec::new();
-    for (place, new_columns) in &new.cells {
-        let Some(&old_columns) = before.get(place) else { continue };
+    for new_cell in &new.cells {
+        let Some(&old_cell) = before.get(&new_cell.place) else { continue };
         common.push(CommonCell {
-            place,
-            old: cut_to_seeds(old, old_columns),
-            new: cut_to_seeds(new, new_columns),
+            stored: [old_cell, new_cell],
+            old: cut_to_seeds(old, &old_cell.columns),
+            new: cut_to_seeds(new, &new_cell.columns),
         });
     }
     common
@@ -248,7 +249,7 @@ fn compare_quantities(
             } else {
                 Values::new(&pairs, Wish::Less, common.len() * (1 + measured.len()), None)
             };
-            cells.extend(values.map(|values| OfCell { place: cell.place.to_vec(), values }));
+            cells.extend(values.map(|values| OfCell { place: cell.stored[1].place.clone(), values }));
         }
         let Measured { name, kind, meaning } = quantity.clone();
         OfQuantity { name, kind, meaning, cells }
@@ -330,41 +331,30 @@ fn shared_seeds(old: &Study, new: &Study) -> Result<Range<u64>, String> {
 }
 
 /// The common cells in which the number of panics changed.
-fn panicked(old: &Study, new: &Study) -> Vec<Panicked> {
-    let before: BTreeMap<_, _> = old.cells.iter().map(|(place, _)| place).zip(&old.panicked).collect();
-
-    let mut changed = Vec::new();
-    for ((place, _), &new) in new.cells.iter().zip(&new.panicked) {
-        let Some(&&old) = before.get(place) else { continue };
-        let [old_panics, _] = old;
-        let [new_panics, _] = new;
-        if old_panics != new_panics {
-            changed.push(Panicked { place: place.clone(), old, new });
-        }
-    }
+fn panicked(common: &[CommonCell<'_>]) -> Vec<Panicked> {
+    let changed = common.iter().map(|cell| cell.stored).filter(|[old, new]| old.panicked != new.panicked);
+    let panics = |cell: &Cell| [cell.panicked, cell.trials];
     changed
-}
-
-fn newly_unsafe(old: &Study, new: &Study) -> Vec<Vec<String>> {
-    let before: BTreeMap<_, _> = old.cells.iter().map(|(place, _)| place).zip(&old.unsafe_trials).collect();
-    let now = new.cells.iter().map(|(place, _)| place).zip(&new.unsafe_trials);
-    now.filter(|(place, trials)| **trials > Some(0) && before.get(place) == Some(&&Some(0)))
-        .map(|(place, _)| place.clone())
+        .map(|[old, new]| Panicked { place: new.place.clone(), old: panics(old), new: panics(new) })
         .collect()
 }
 
-/// A cell's values on the axes, and its columns.
-type Cell = (Vec<String>, Columns);
+/// The places of the common cells that were safe, and no longer are.
+fn newly_unsafe(common: &[CommonCell<'_>]) -> Vec<Vec<String>> {
+    let cells = common.iter().map(|cell| cell.stored);
+    let turned = cells.filter(|[old, new]| old.unsafe_trials == Some(0) && new.unsafe_trials > Some(0));
+    turned.map(|[_, new]| new.place.clone()).collect()
+}
 
 /// The cells of `study` that `other` lacks.
 fn cells_only_in<'a>(study: &'a Study, other: &Study) -> Vec<&'a Cell> {
-    let is_in_other = |place: &[String]| other.cells.iter().any(|(other_place, _)| other_place == place);
-    study.cells.iter().filter(|(place, _)| !is_in_other(place)).collect()
+    let is_in_other = |place: &[String]| other.cells.iter().any(|cell| cell.place == place);
+    study.cells.iter().filter(|cell| !is_in_other(&cell.place)).collect()
 }
 
 /// The first few cells as text.
 fn first_few<'a>(cells: impl Iterator<Item = &'a Cell>) -> String {
-    let all: Vec<String> = cells.map(|(values, _)| values.join(" and ")).collect();
+    let all: Vec<String> = cells.map(|cell| cell.place.join(" and ")).collect();
     let more = if all.len() > NAMED { ", .." } else { "" };
     format!("{}{more}", all[..all.len().min(NAMED)].join(", "))
 }

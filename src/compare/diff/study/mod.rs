@@ -4,5 +4,5 @@ mod compare;
 mod read;
 mod text;
 
-pub use compare::{OfCell, OfQuantity, OfStudy};
-pub use read::{Columns, Measured, Study};
+pub(super) use compare::OfStudy;
+pub(super) use read::Study;

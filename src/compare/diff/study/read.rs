@@ -6,42 +6,56 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 
 /// The values of each quantity, by seed; none where a run did not show it.
-pub type Columns = Vec<Vec<Option<u64>>>;
+pub(super) type Columns = Vec<Vec<Option<u64>>>;
 
 /// The report of a study.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Study {
+pub(in crate::compare::diff) struct Study {
     /// The study's name.
-    pub name: String,
+    pub(super) name: String,
     /// The first seed of each cell.
-    pub first_seed: u64,
+    pub(super) first_seed: u64,
     /// Number of seeds with values.
-    pub seeds: u64,
+    pub(super) seeds: u64,
     /// The names of the axes.
-    pub axes: Vec<String>,
+    pub(super) axes: Vec<String>,
     /// The scenario's parameters; empty in reports of older versions.
-    pub parameters: BTreeMap<String, String>,
+    pub(super) parameters: BTreeMap<String, String>,
     /// The scenario's text; empty in reports of older versions.
-    pub scenario: String,
+    pub(super) scenario: String,
     /// The quantities that were measured.
-    pub quantities: Vec<Measured>,
-    /// The cells, in the order of the grid: values on the axes, and columns.
-    pub cells: Vec<(Vec<String>, Columns)>,
-    /// For each cell the number of trials with a panic, and of all trials.
-    pub panicked: Vec<[u64; 2]>,
-    /// For each cell the number of trials that broke a safety rule; none if the study did not check that.
-    pub unsafe_trials: Vec<Option<u64>>,
+    pub(super) quantities: Vec<Measured>,
+    /// In the order of the grid.
+    pub(super) cells: Vec<Cell>,
+}
+
+/// The results of a cell.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub(super) struct Cell {
+    /// Its value on each axis.
+    #[serde(rename = "values")]
+    pub(super) place: Vec<String>,
+    pub(super) trials: u64,
+    /// Number of trials with a panic. Older versions did not report panics.
+    #[serde(default)]
+    pub(super) panicked: u64,
+    /// Number of trials that broke a safety rule; none if the study did not check that.
+    pub(super) unsafe_trials: Option<u64>,
+    figures: Vec<Measured>,
+    /// A report has them apart from its cells, under `each`.
+    #[serde(skip)]
+    pub(super) columns: Columns,
 }
 
 /// A quantity that was measured.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Measured {
+pub(super) struct Measured {
     /// Its name.
-    pub name: String,
+    pub(super) name: String,
     /// What kind of number it is.
-    pub kind: Kind,
+    pub(super) kind: Kind,
     /// Its definition.
-    pub meaning: String,
+    pub(super) meaning: String,
 }
 
 #[derive(Deserialize)]
@@ -59,18 +73,7 @@ struct OfStudy {
     parameters: BTreeMap<String, String>,
     #[serde(default)]
     scenario: String,
-    cells: Vec<OfCell>,
-}
-
-#[derive(Deserialize)]
-struct OfCell {
-    values: Vec<String>,
-    trials: u64,
-    /// Older versions did not report panics.
-    #[serde(default)]
-    panicked: u64,
-    unsafe_trials: Option<u64>,
-    figures: Vec<Measured>,
+    cells: Vec<Cell>,
 }
 
 #[derive(Deserialize)]
@@ -105,7 +108,7 @@ impl Study {
             return Err(damaged("its first cell has no figures"));
         }
 
-        let is_alike = |cell: &OfCell| cell.figures == quantities && cell.values.len() == study.axes.len();
+        let is_alike = |cell: &Cell| cell.figures == quantities && cell.place.len() == study.axes.len();
         let is_whole = |columns: &Columns| {
             columns.len() == quantities.len() && columns.iter().all(|column| column.len() as u64 == seeds)
         };
@@ -116,26 +119,13 @@ impl Study {
             return Err(damaged("some cells lack values"));
         }
 
-        let cells = study.cells.iter().map(|cell| cell.values.clone()).zip(values).collect();
-        let panicked = study.cells.iter().map(|cell| [cell.panicked, cell.trials]).collect();
-        let unsafe_trials = study.cells.iter().map(|cell| cell.unsafe_trials).collect();
-        let OfStudy { name, axes, mut parameters, scenario, .. } = study;
+        let OfStudy { name, axes, mut parameters, scenario, cells, .. } = study;
+        let cells = cells.into_iter().zip(values).map(|(cell, columns)| Cell { columns, ..cell }).collect();
 
         // Parameters that name no implementation are of Squall's own Raft.
         if !parameters.is_empty() {
             parameters.entry(IMPLEMENTATION.into()).or_insert_with(squall);
         }
-        Ok(Self {
-            name,
-            first_seed,
-            seeds,
-            axes,
-            parameters,
-            scenario,
-            quantities,
-            cells,
-            panicked,
-            unsafe_trials,
-        })
+        Ok(Self { name, first_seed, seeds, axes, parameters, scenario, quantities, cells })
     }
 }
