@@ -214,6 +214,8 @@ struct DoesAllAtBoot {
 
 impl Software for DoesAllAtBoot {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        assert_eq!(boot.commit.0, boot.recovered.hard_state.term.0, "both were written at the same time");
+
         let state = HardState { term: Term(boot.recovered.hard_state.term.0 + 1), vote: None };
         out.push(Effect::Persist { id: WriteId(1), write: Write::HardState(state) });
         let payload = out.bytes(&[]);
@@ -223,16 +225,6 @@ impl Software for DoesAllAtBoot {
             out.status.term = state.term;
         }
         Ok(Box::new(Silent))
-    }
-
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
-        assert_eq!(commit.0, boot.recovered.hard_state.term.0, "both were written at the same time");
-        self.boot(boot, out)
     }
 
     fn classify(&self, _: u8, _: &[u8]) -> Option<Class> {

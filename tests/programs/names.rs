@@ -20,17 +20,11 @@ const RULES: &[Rule] = &[Rule::new("one owner", "a lock has at most one owner")]
 struct MyRaft;
 
 impl Software for MyRaft {
-    fn boot(&self, _: Boot<'_>, _: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        Ok(Box::new(Silent))
-    }
-
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        _: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
-        guarded(|| Ok(Node { id: boot.id, term: Term(1), commit, write: WriteId(1) }))
+    fn boot(&self, boot: Boot<'_>, _: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        if boot.recovered.genesis.is_none() {
+            return Ok(Box::new(Silent));
+        }
+        guarded(|| Ok(Node { id: boot.id, term: Term(1), commit: boot.commit, write: WriteId(1) }))
     }
 
     fn classify(&self, _: u8, _: &[u8]) -> Option<Class> {

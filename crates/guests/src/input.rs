@@ -77,7 +77,7 @@ fn number(which: u8, number: u64, out: &mut Vec<u8>) {
 pub(super) fn boot(
     boot: &Boot<'_>,
     seed: u64,
-    (commit, members, saved): (Index, &Members, Option<&[u8]>),
+    members: &Members, saved: Option<&[u8]>,
     out: &mut Vec<u8>,
 ) {
     out.clear();
@@ -96,7 +96,7 @@ pub(super) fn boot(
     let recovered = boot.recovered;
     out.extend(recovered.hard_state.term.0.to_le_bytes());
     out.extend(recovered.hard_state.vote.map_or(0, |vote| vote.0).to_le_bytes());
-    out.extend(commit.0.to_le_bytes());
+    out.extend(boot.commit.0.to_le_bytes());
     let snapshot = recovered.snapshot.as_ref();
     let (index, term) = snapshot.map_or((0, 0), |snapshot| (snapshot.index.0, snapshot.term.0));
     out.extend(index.to_le_bytes());

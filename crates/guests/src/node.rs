@@ -9,7 +9,7 @@ use crate::out_of_fuel::EndlessStep;
 use crate::output::{Storage, Wrong, output};
 use crate::work_budget::{Budget, MOST_FUEL};
 use squall::cli::{are_waits_wanted, report_waits};
-use squall_core::ids::{Index, NodeId, WriteId};
+use squall_core::ids::{NodeId, WriteId};
 use squall_core::replica::{
     Boot, Effect, EffectCheck, Effects, Input, Members, Order, Replica, Topic, Unrecoverable,
 };
@@ -57,11 +57,11 @@ impl Node {
     pub(super) fn boot(
         loaded: &Arc<Loaded>,
         boot: Boot<'_>,
-        (commit, members, stored): (Index, &Members, &[u8]),
+        members: &Members,
         out: &mut Effects,
     ) -> std::result::Result<Self, Unrecoverable> {
         let decode = |naming| {
-            FileSystem::decode(naming, stored).ok_or_else(|| Unrecoverable("its files can't be read".into()))
+            FileSystem::decode(naming, boot.files).ok_or_else(|| Unrecoverable("its files can't be read".into()))
         };
         let files = loaded.about.files.map(decode).transpose()?;
         let mut laid_out = Vec::new();
@@ -69,7 +69,7 @@ impl Node {
         input::boot(
             &boot,
             chance.word(),
-            (commit, members, loaded.about.saves.then_some(stored)),
+            members, loaded.about.saves.then_some(boot.files),
             &mut laid_out,
         );
         let (now, check) = (boot.now.nanos(), EffectCheck::new(boot.recovered));

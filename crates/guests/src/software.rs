@@ -7,7 +7,7 @@ use crate::module::{Loaded, Start};
 use crate::node::Node;
 use crate::self_description::{Kind, MORE_CHANGES};
 use crate::wasi::Capture;
-use squall_core::ids::{Index, Term};
+use squall_core::ids::{Term};
 use squall_core::replica::{
     Boot, Class, Content, Effects, Flaw, Hidden, Replica, Rule, Silent, Software, Status, Unrecoverable,
 };
@@ -108,19 +108,9 @@ impl Guest {
 
 impl Software for Guest {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_files(boot, Index::ZERO, &[], out)
-    }
-
-    fn boot_with_files(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        files: &[u8],
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         // A server whose disk is blank may have forgotten what it promised.
         let Some(members) = boot.recovered.genesis else { return Ok(Box::new(Silent)) };
-        Ok(Box::new(Node::boot(&self.loaded, boot, (commit, &members, files), out)?))
+        Ok(Box::new(Node::boot(&self.loaded, boot, &members, out)?))
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {

@@ -34,7 +34,6 @@ mod plausibility;
 mod rounds;
 mod wire;
 
-use squall_core::ids::Index;
 use squall_core::replica::{
     Boot, Class, Effects, Flaw, Replica, Silent, Software, Status, Unrecoverable, guarded,
 };
@@ -46,18 +45,9 @@ pub struct OmniPaxosSoftware;
 
 impl Software for OmniPaxosSoftware {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_commit(boot, Index::ZERO, out)
-    }
-
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         match boot.recovered.genesis {
             Some(members) if members.voters_hold(boot.id) => {
-                guarded(|| node::Node::boot(&boot, commit, &members, out))
+                guarded(|| node::Node::boot(&boot, &members, out))
             }
             _ => Ok(Box::new(Silent)),
         }

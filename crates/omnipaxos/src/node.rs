@@ -81,11 +81,10 @@ impl Node {
     /// [`Unrecoverable`] if the disk's contents are none of a server of this kind.
     pub(super) fn boot(
         boot: &Boot<'_>,
-        decided: Index,
         members: &Members,
         out: &mut Effects,
     ) -> Result<Self, Unrecoverable> {
-        let log = Log::recovered(boot.recovered, decided)?;
+        let log = Log::recovered(boot.recovered, boot.commit)?;
         let recovered = log.promise();
         let log = Rc::new(RefCell::new(log));
         let peers: Vec<NodeId> = members.voters.iter().filter(|node| *node != boot.id).collect();

@@ -19,7 +19,6 @@ mod server;
 mod types;
 mod wire;
 
-use squall_core::ids::Index;
 use squall_core::replica::{
     Boot, Class, Content, Effects, Flaw, Replica, Silent, Software, Status, Unrecoverable, guarded,
 };
@@ -40,27 +39,8 @@ impl OpenRaftSoftware {
 
 impl Software for OpenRaftSoftware {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_commit(boot, Index::ZERO, out)
-    }
-
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_files(boot, commit, &[], out)
-    }
-
-    fn boot_with_files(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        files: &[u8],
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         let Some(genesis) = boot.recovered.genesis else { return Ok(Box::new(Silent)) };
-        guarded(|| node::Node::boot(boot, (&genesis, commit, files), self.leader_restore, out))
+        guarded(|| node::Node::boot(boot, &genesis, self.leader_restore, out))
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {

@@ -30,7 +30,7 @@ pub(crate) struct Node {
 impl Node {
     pub(crate) fn boot(
         mut boot: Boot<'_>,
-        (genesis, commit, files): (&Members, Index, &[u8]),
+        genesis: &Members,
         leader_restore: bool,
         out: &mut Effects,
     ) -> Result<Self, Unrecoverable> {
@@ -38,8 +38,8 @@ impl Node {
         let config = config(boot.options, leader_restore)
             .validate()
             .map_err(|error| Unrecoverable(error.to_string()))?;
-        let files = Files::decode(files);
-        let mut log = Log::recover(boot.recovered, genesis, commit, files).ok_or_else(damaged)?;
+        let files = Files::decode(boot.files);
+        let mut log = Log::recover(boot.recovered, genesis, boot.commit, files).ok_or_else(damaged)?;
         let mut machine = Machine::recover(boot.recovered.snapshot.as_ref(), genesis, &mut log.files)
             .ok_or_else(damaged)?;
         machine.turns = usize::MAX;

@@ -1,6 +1,6 @@
 //! Squall's Raft with a feature that does nothing, or with a step that does far too much.
 
-use squall_core::ids::{Index, NodeId};
+use squall_core::ids::{NodeId};
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::*;
 use squall_core::time::{Duration, LocalTime};
@@ -41,16 +41,6 @@ pub(crate) enum Negligent {
 
 impl Software for Negligent {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_commit(boot, Index::ZERO, out)
-    }
-
-    // With `membership_when_applied`, a node that forgets its commit index goes back to old members.
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         let id = boot.id;
         let mut options = boot.options.clone();
         match self {
@@ -63,7 +53,7 @@ impl Software for Negligent {
             Self::ReadsOnlyAtLeaders => options.reads.at_followers = false,
             _ => {}
         }
-        let raft = RaftSoftware.boot_with_commit(Boot { options: &options, ..boot }, commit, out)?;
+        let raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
         Ok(Box::new(Node { id, raft, negligent: *self }))
     }
 

@@ -1,6 +1,6 @@
 //! Squall's Raft, changed in ways that the paper and the thesis allow.
 
-use squall_core::ids::{Index, NodeId, RequestId};
+use squall_core::ids::{NodeId, RequestId};
 use squall_core::raft::RaftSoftware;
 use squall_core::raft::message::INSTALL_SNAPSHOT;
 use squall_core::replica::*;
@@ -102,22 +102,13 @@ pub(super) static IGNORES_UNKNOWN_CANDIDATES: Lawful =
 
 impl Software for Lawful {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_commit(boot, Index::ZERO, out)
-    }
-
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         let (mut options, mut quirks) = (boot.options.clone(), Quirks::default());
         (self.options)(&mut options);
         (self.quirks)(&mut quirks);
 
         let neighbour =
             boot.recovered.genesis.and_then(|members| members.all().iter().find(|id| *id > boot.id));
-        let mut raft = RaftSoftware.boot_with_commit(Boot { options: &options, ..boot }, commit, out)?;
+        let mut raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
         raft.vary(quirks);
         Ok(Box::new(Node { raft, habit: self.habit, neighbour, collected: Vec::new() }))
     }

@@ -123,11 +123,11 @@ impl Process {
         let stream = Stream::new(setup.seed, "replica", u64::from(id.0), epoch.0);
         let is_first = epoch == Epoch(1) && setup.first_leader == Some(id);
         let priority = setup.priorities.get(id.slot()).copied().unwrap_or(0);
-        let boot =
-            Boot { id, options, recovered, stream, now: clock.local_time(wire.now), is_first, priority };
+        let (commit, files, now) = (disk.commit(), disk.files(), clock.local_time(wire.now));
+let boot = Boot { id, options, recovered, commit, files, stream, now, is_first, priority };
         let replica = match can_never_join(id, recovered, setup) {
             true => Ok(Box::new(Silent) as Box<dyn Replica>),
-            false => setup.software.boot_with_files(boot, disk.commit(), disk.files(), effects),
+            false => setup.software.boot(boot, effects),
         };
         let mut replica = replica.inspect_err(|why| {
             wire.trace.effect(id.into(), Body::BootRefused { message: kept(why.0.as_bytes()) });

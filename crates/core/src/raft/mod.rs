@@ -140,7 +140,6 @@ mod writes;
 
 pub use node::Raft;
 
-use crate::ids::Index;
 use crate::replica::{Boot, Class, Content, Effects, Flaw, Replica, Software, Status, Unrecoverable};
 use crate::rng::Expansion;
 
@@ -151,15 +150,6 @@ pub struct RaftSoftware;
 impl Software for RaftSoftware {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
         Ok(Box::new(Raft::boot(boot, out)?))
-    }
-
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
-        Ok(Box::new(Raft::boot_with_commit(boot, commit, out)?))
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {

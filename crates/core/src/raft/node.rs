@@ -87,22 +87,15 @@ pub struct Raft {
 impl Raft {
     /// Starts a server as a follower (5.2), from what its disk holds.
     ///
+    /// The commit index on the disk is used only to find the members in force, where members count once their
+    /// entry is applied. Entries are applied from the snapshot on in any case.
+    ///
     /// # Errors
     /// [`Unrecoverable`] if the log can't be read or begins at an impossible index, if it holds an entry of a
     /// later term than the saved one (the server has then forgotten a term, and maybe a vote), or if log and
     /// snapshot don't fit together (it has then forgotten entries).
     pub fn boot(boot: Boot<'_>, out: &mut Effects) -> Result<Self, Unrecoverable> {
-        Self::boot_with_commit(boot, Index::ZERO, out)
-    }
-
-    /// Like [`boot`](Self::boot), with the commit index that the disk has kept. It is used only to find the
-    /// members in force where members count once their entry is applied. Entries are applied from the
-    /// snapshot on in any case.
-    ///
-    /// # Errors
-    /// As [`boot`](Self::boot).
-    pub fn boot_with_commit(boot: Boot<'_>, commit: Index, out: &mut Effects) -> Result<Self, Unrecoverable> {
-        let Boot { id, options, recovered, stream, now, is_first, priority } = boot;
+        let Boot { id, options, recovered, commit, stream, now, is_first, priority, .. } = boot;
         let HardState { term, vote } = recovered.hard_state;
         if recovered.base.index > HIGHEST_BASE {
             let base = recovered.base.index;
@@ -440,7 +433,8 @@ pub(super) mod tests {
     fn boot(recovered: &Recovered, out: &mut Effects) -> Result<Raft, Unrecoverable> {
         let (options, stream) = (&Options::plain(), Stream::new(1, "raft", 1, 1));
         let (id, now) = (NodeId(1), LocalTime::ZERO);
-        Raft::boot(Boot { id, options, recovered, stream, now, is_first: false, priority: 0 }, out)
+        let (commit, files) = (Index::ZERO, &[]);
+Raft::boot(Boot { id, options, recovered, commit, files, stream, now, is_first: false, priority: 0 }, out)
     }
 
     /// Server 1 of a cluster with these members, at the time of its first deadline.

@@ -216,7 +216,7 @@ pub enum Write {
     /// Remove the entries up to and including this one, which becomes the log's base.
     CompactTo(Index),
     /// The software's own files, in a form of its choice. They replace the previous ones, and come back with
-    /// [`Software::boot_with_files`](super::Software::boot_with_files).
+    /// [`Boot::files`](super::Boot::files).
     Files(Bytes),
 }
 
@@ -266,7 +266,7 @@ impl Effects {
     }
 
     /// Has the disk keep the commit index, for
-    /// [`Software::boot_with_commit`](super::Software::boot_with_commit). This causes no flush: after a crash
+    /// [`Boot::commit`](super::Boot::commit). This causes no flush: after a crash
     /// the disk may have the index of an earlier step.
     pub fn keep_commit(&mut self, commit: Index) {
         self.commit = Some(commit);

@@ -100,35 +100,6 @@ pub trait Software {
     /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable>;
 
-    /// Like [`boot`](Self::boot), for software that has its disk keep the commit index
-    /// ([`Effects::keep_commit`]): `commit` is the last durable one, or 0. By default it calls `boot`.
-    ///
-    /// # Errors
-    /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
-    fn boot_with_commit(
-        &self,
-        boot: Boot<'_>,
-        _commit: Index,
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot(boot, out)
-    }
-
-    /// Like [`boot_with_commit`](Self::boot_with_commit), for software with files of its own: `files` is the
-    /// last [`Write::Files`] on the disk, or empty. Hosts call this; by default it calls `boot_with_commit`.
-    ///
-    /// # Errors
-    /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
-    fn boot_with_files(
-        &self,
-        boot: Boot<'_>,
-        commit: Index,
-        _files: &[u8],
-        out: &mut Effects,
-    ) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_commit(boot, commit, out)
-    }
-
     /// What a message of this kind and payload is; `None` if that can't be told. Must not panic, whatever the
     /// bytes.
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class>;
@@ -332,6 +303,10 @@ pub struct Boot<'a> {
     pub options: &'a Options,
     /// What was read from the disk.
     pub recovered: &'a Recovered,
+    /// The last durable commit index of [`Effects::keep_commit`], or 0.
+    pub commit: Index,
+    /// The last [`Write::Files`] on the disk, for software with files of its own. Otherwise empty.
+    pub files: &'a [u8],
     /// The replica's random stream, a new one for each start.
     pub stream: Stream,
     /// The local time of the start.
