@@ -1,5 +1,5 @@
-//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in `crates/judges`
-//! and in the program, and that the map shows the tree. Cargo checks the order of the crates.
+//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in `crates/judges`,
+//! `crates/fuzzer` and the program, and that the map shows the tree. Cargo checks the order of the crates.
 //!
 //! Every path that the sources name counts, in `use` lines and inline.
 
@@ -299,6 +299,41 @@ fn the_map_lists_the_folders_of_the_program_in_that_order() {
 fn remedies_import_no_command() {
     let layers = ["remedy", "scene", "advise", "incident", "explanation"];
     assert_eq!(upward_imports(&path("src/explain"), "crate::explain::", &layers), [""; 0]);
+}
+
+const FUZZER: [&str; 18] = [
+    "common_values",
+    "timers",
+    "demands",
+    "script",
+    "liveness_bounds",
+    "claims",
+    "draw",
+    "shrink",
+    "learn",
+    "study",
+    "run",
+    "duties",
+    "hunt",
+    "explain",
+    "failure_modes",
+    "testing",
+    "fuzz",
+    "runner",
+];
+
+#[test]
+fn a_module_of_the_fuzzer_imports_only_those_before_it() {
+    assert_eq!(upward_imports(&path("crates/fuzzer/src"), "crate::", &FUZZER), [""; 0]);
+}
+
+#[test]
+fn the_map_lists_the_modules_of_the_fuzzer_in_that_order() {
+    let below_fuzzer = MAP.split("\ncrates/fuzzer ").nth(1).expect("the fuzzer").lines().skip(1);
+    let lines = below_fuzzer.map_while(|line| line.strip_prefix("  ")?.split("  ").next());
+    let names = lines.flat_map(str::split_whitespace);
+    let modules: Vec<&str> = names.map(|name| name.trim_end_matches('/').trim_end_matches(".rs")).collect();
+    assert_eq!(modules, FUZZER);
 }
 
 const TABLE: [&str; 7] = ["modes", "cluster", "draw", "run", "table", "format", "library"];

@@ -1,7 +1,7 @@
 //! What software owes beyond safety depends on what it claims to have.
 
-use crate::draw::timers::Timers;
 use crate::liveness_bounds::owed_recovery::Tested;
+use crate::timers::Timers;
 use squall_core::plan::{Action, Implementation, Plan, Strict};
 use squall_core::replica::Software;
 use squall_language::adapters::{self, SharedSoftware};

@@ -9,6 +9,6 @@
 pub use crate::draw::features::Drawn;
 pub use crate::draw::plan::{always_left_out, draw, left_out};
 pub use crate::learn::learner::{SERIES, Strategy};
-pub use crate::shrink::resolve::Resolver;
+pub use crate::script::resolve::Resolver;
 pub use crate::shrink::search::{Shrink, Shrunk, Trial};
 pub use crate::shrink::signature::{Failure, Signature, slug_of};

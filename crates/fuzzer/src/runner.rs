@@ -10,10 +10,11 @@ pub use crate::explain::violation_chain::{
     BrokenRule, BrokenRules, Decisive, broken_rules, chain_to_panic, decisive_record,
 };
 pub use crate::explain::without_obstacle::{Tried, remedy, without_cause};
+pub use crate::hunt::hunter::{Hunt, Hunter, RandomRun};
+pub use crate::hunt::unjudged::Unjudged;
 pub use crate::run::abandon::abandoning_when;
 pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
-pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
 pub use crate::run::impossible_effects::on_impossible_effect;
 pub use crate::run::judged::{JudgedRun, Run, extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
@@ -28,7 +29,6 @@ pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, 
 pub use crate::run::text_files::{MARK, error, open, read_limited};
 pub use crate::run::trial::trial;
 pub use crate::run::trial::{judged_trial, watched_trial};
-pub use crate::run::unjudged::Unjudged;
 pub use crate::run::unreachable_coverage::out_of_reach;
 pub use squall_language::adapters::Own;
 pub use squall_language::adapters::SharedSoftware;

@@ -18,9 +18,9 @@
 //! again.
 
 use crate::draw::features::Drawn;
+use crate::hunt::hunter::{Hunt, Hunter, RandomRun};
 use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
-use crate::run::hunter::{Hunt, Hunter, RandomRun};
 use crate::run::judged::Run;
 use crate::run::one::Options;
 use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_files};

@@ -74,12 +74,7 @@ fn number(which: u8, number: u64, out: &mut Vec<u8>) {
 }
 
 /// Encodes the state that a server starts with. Only a module that saves gets its `saved` bytes.
-pub(super) fn boot(
-    boot: &Boot<'_>,
-    seed: u64,
-    members: &Members, saved: Option<&[u8]>,
-    out: &mut Vec<u8>,
-) {
+pub(super) fn boot(boot: &Boot<'_>, seed: u64, members: &Members, saved: Option<&[u8]>, out: &mut Vec<u8>) {
     out.clear();
     out.extend(boot.now.nanos().to_le_bytes());
     out.push(BOOT);

@@ -61,17 +61,13 @@ impl Node {
         out: &mut Effects,
     ) -> std::result::Result<Self, Unrecoverable> {
         let decode = |naming| {
-            FileSystem::decode(naming, boot.files).ok_or_else(|| Unrecoverable("its files can't be read".into()))
+            FileSystem::decode(naming, boot.files)
+                .ok_or_else(|| Unrecoverable("its files can't be read".into()))
         };
         let files = loaded.about.files.map(decode).transpose()?;
         let mut laid_out = Vec::new();
         let mut chance = boot.stream.clone();
-        input::boot(
-            &boot,
-            chance.word(),
-            members, loaded.about.saves.then_some(boot.files),
-            &mut laid_out,
-        );
+        input::boot(&boot, chance.word(), members, loaded.about.saves.then_some(boot.files), &mut laid_out);
         let (now, check) = (boot.now.nanos(), EffectCheck::new(boot.recovered));
         let snapshot = boot.recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.data.len());
         let budget = Budget::new(now, [check.bytes(), snapshot as u64, stored.len() as u64]);

@@ -7,7 +7,7 @@ use crate::module::{Loaded, Start};
 use crate::node::Node;
 use crate::self_description::{Kind, MORE_CHANGES};
 use crate::wasi::Capture;
-use squall_core::ids::{Term};
+use squall_core::ids::Term;
 use squall_core::replica::{
     Boot, Class, Content, Effects, Flaw, Hidden, Replica, Rule, Silent, Software, Status, Unrecoverable,
 };

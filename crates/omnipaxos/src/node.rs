@@ -79,11 +79,7 @@ impl Replica for Node {
 impl Node {
     /// # Errors
     /// [`Unrecoverable`] if the disk's contents are none of a server of this kind.
-    pub(super) fn boot(
-        boot: &Boot<'_>,
-        members: &Members,
-        out: &mut Effects,
-    ) -> Result<Self, Unrecoverable> {
+    pub(super) fn boot(boot: &Boot<'_>, members: &Members, out: &mut Effects) -> Result<Self, Unrecoverable> {
         let log = Log::recovered(boot.recovered, boot.commit)?;
         let recovered = log.promise();
         let log = Rc::new(RefCell::new(log));

@@ -1,6 +1,6 @@
 //! Squall's Raft with a feature that does nothing, or with a step that does far too much.
 
-use squall_core::ids::{NodeId};
+use squall_core::ids::NodeId;
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::*;
 use squall_core::time::{Duration, LocalTime};

@@ -434,7 +434,10 @@ pub(super) mod tests {
         let (options, stream) = (&Options::plain(), Stream::new(1, "raft", 1, 1));
         let (id, now) = (NodeId(1), LocalTime::ZERO);
         let (commit, files) = (Index::ZERO, &[]);
-Raft::boot(Boot { id, options, recovered, commit, files, stream, now, is_first: false, priority: 0 }, out)
+        Raft::boot(
+            Boot { id, options, recovered, commit, files, stream, now, is_first: false, priority: 0 },
+            out,
+        )
     }
 
     /// Server 1 of a cluster with these members, at the time of its first deadline.

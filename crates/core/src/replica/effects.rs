@@ -265,9 +265,8 @@ impl Effects {
         &self.bytes[bytes.start as usize..bytes.end as usize]
     }
 
-    /// Has the disk keep the commit index, for
-    /// [`Boot::commit`](super::Boot::commit). This causes no flush: after a crash
-    /// the disk may have the index of an earlier step.
+    /// Has the disk keep the commit index, for [`Boot::commit`](super::Boot::commit). This causes no flush:
+    /// after a crash the disk may have the index of an earlier step.
     pub fn keep_commit(&mut self, commit: Index) {
         self.commit = Some(commit);
     }

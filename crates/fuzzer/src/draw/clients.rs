@@ -2,9 +2,9 @@
 //!
 //! Each string here names the random stream of one field.
 
-use super::plan::LONGEST;
 use super::retries;
 use super::streams::Streams;
+use crate::common_values::LONGEST;
 use squall_core::plan::{Arrival, ClientRanges, Clients, Sessions};
 use squall_core::time::Duration;
 

@@ -4,9 +4,9 @@
 //! In a profile, `likely` is the share of runs that have a feature at all.
 
 use super::numbers::{choose, draw_duration, draw_number, pick, rounded};
-use super::plan::LONGEST;
 use super::retries;
 use super::streams::Streams;
+use crate::common_values::LONGEST;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{
     ClockRanges, Cluster, ClusterRanges, Cpu, FlowRanges, HostRanges, Implementation, Integrity, Lanes,

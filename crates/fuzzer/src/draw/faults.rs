@@ -6,17 +6,14 @@
 
 use super::labels::label;
 use super::numbers::{draw_distribution, draw_duration, draw_evenly, rounded};
-use super::plan::LONGEST;
 use super::streams::Streams;
+use crate::common_values::{LONGEST, LONGEST_GAP_IN_MEANS};
 use squall_core::plan::{
     Action, End, Fault, FaultRanges, Milestone, Plan, Profile, Start, StartRanges, Storm, StormRanges,
     StormTrigger, Trigger,
 };
 use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
-
-/// The longest time between two faults of a storm, as a multiple of the mean. The same as in scenarios.
-pub(crate) const LONGEST_GAP_IN_MEANS: u64 = 20;
 
 /// Draws the single faults for a cluster with this many voters.
 ///

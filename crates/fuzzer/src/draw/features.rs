@@ -2,7 +2,7 @@
 //!
 //! A campaign counts the runs with each feature, so that its report can say what was tested.
 
-use super::retries::USUAL_BACKOFF;
+use crate::common_values::USUAL_BACKOFF;
 use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Arrival, Cluster, Core, Expectation, Integrity, Logs, Plan};

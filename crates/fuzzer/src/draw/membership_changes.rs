@@ -10,7 +10,7 @@
 use super::faults::fault;
 use super::numbers::{draw_duration, draw_evenly, one_in, rounded};
 use super::streams::Streams;
-use crate::shrink::remove::target_for;
+use crate::script::faults::target_for;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Between, Cluster, Fault, Milestone, Profile, Shape, Start, Target};
 use squall_core::rng::{Stream, below};

@@ -18,7 +18,6 @@
 //! - `cluster`, `network`, `clients`, `retries`, `connections`, `faults` and `membership_changes` each draw
 //!   one part.
 //! - `streams` has the named streams, `labels` the names for faults, and `numbers` maps words into ranges.
-//! - `timers` stretches a profile for software that has longer election timeouts than those drawn.
 //! - `features` lists what was drawn for a run, for reports.
 
 mod clients;
@@ -31,8 +30,7 @@ mod membership_changes;
 mod network;
 pub(crate) mod numbers;
 pub(crate) mod plan;
-pub(crate) mod retries;
+mod retries;
 mod streams;
-pub(crate) mod timers;
 
 pub(crate) use clients::open_loop;

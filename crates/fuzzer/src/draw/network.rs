@@ -1,17 +1,8 @@
 //! Draws the links of a random run: their latency, and how often they lose or duplicate messages.
 
 use super::streams::Streams;
+use crate::common_values::PERFECT_LINK;
 use squall_core::plan::{Clients, Link, Network, Profile};
-use squall_core::rng::{Distribution, Rate};
-use squall_core::time::Duration;
-
-/// A link without latency, loss and duplicates.
-pub(crate) const PERFECT_LINK: Link = Link {
-    latency: Distribution::Constant(Duration::ZERO),
-    loss: Rate::ZERO,
-    duplicate: Rate::ZERO,
-    bandwidth: None,
-};
 
 /// Draws one link for all pairs of nodes, and one for all `clients` of the run.
 pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, clients: Option<&Clients>) -> Network {

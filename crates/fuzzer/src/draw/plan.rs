@@ -18,11 +18,7 @@ use squall_core::rng::Rate;
 use squall_core::time::Duration;
 use squall_language::adapters::{self, SharedSoftware, Unexpressed};
 
-pub(crate) use super::network::PERFECT_LINK;
 pub(crate) use super::numbers::{choose, rounded};
-
-/// The longest time that a scenario allows.
-pub(crate) const LONGEST: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Number of seeds that stand for all runs of a profile.
 pub(crate) const SAMPLE: u64 = 100;

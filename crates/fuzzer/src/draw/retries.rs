@@ -3,20 +3,11 @@
 //! Each value takes the next word, a random `u64`, from a stream. So the order of the draws must not change.
 
 use super::numbers::{draw_duration, draw_evenly, draw_number, one_in, pick};
+use crate::common_values::USUAL_BACKOFF;
 use squall_core::plan::{Backoff, Between, Breaker, Budget, Jitter};
 use squall_core::rng::{Rate, Stream};
 use squall_core::time::Duration;
 use std::num::NonZeroU32;
-
-/// The backoff of clients in most runs.
-pub(crate) const USUAL_BACKOFF: Backoff = Backoff {
-    base: Duration::from_millis(20),
-    cap: Duration::from_secs(2),
-    jitter: Jitter::Full,
-    after_silence: false,
-    attempts: None,
-    budget: None,
-};
 
 const JITTERS: [Jitter; 4] = [Jitter::NoJitter, Jitter::Full, Jitter::Equal, Jitter::Decorrelated];
 

@@ -2,12 +2,12 @@
 
 use super::FULL_PATIENCE;
 use crate::claims;
-use crate::draw::plan::{LONGEST, PERFECT_LINK, rounded};
-use crate::draw::retries::USUAL_BACKOFF;
-use crate::draw::timers::Timers;
+use crate::common_values::{LONGEST, PERFECT_LINK, USUAL_BACKOFF};
+use crate::draw::plan::rounded;
 use crate::liveness_bounds::owed_after_settling::may_accept_forgeries;
 use crate::liveness_bounds::owed_recovery::Tested;
 use crate::run::one::Options;
+use crate::timers::Timers;
 use squall_core::plan::{
     Action, Arrival, Backoff, Clients, Cpu, Implementation, Link, Mix, Network, Plan, Sessions, Settle,
 };

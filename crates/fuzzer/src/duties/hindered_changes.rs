@@ -4,7 +4,7 @@ use super::members::{Change, Cluster, MOST_CHANGES, at_rest, expect_members, exp
 use super::members::{leave_behind, make_change, valid_change};
 use super::script::{Demand, Script, except, with, without};
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
-use crate::shrink::remove::target_for;
+use crate::script::faults::target_for;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Shape, Start, Target, Trigger};
 use squall_core::replica::{Members, Traffic};
 use squall_core::time::Duration;

@@ -3,7 +3,7 @@
 use super::rest::Rest;
 use super::script::{Demand, Script, without};
 use super::{FULL_PATIENCE, USUAL_PATIENCE};
-use crate::shrink::remove::target_for;
+use crate::script::faults::target_for;
 use squall_core::plan::{Action, Core, Edge, End, Event, Expectation, Logs, Request, Shape, Span, Target};
 use squall_core::replica::ReadBy;
 use squall_core::rng::Distribution;

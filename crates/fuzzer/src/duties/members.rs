@@ -3,7 +3,7 @@
 use super::script::{Demand, Script, except, with, without};
 use super::service::ask_every_member;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
-use crate::shrink::remove::target_for;
+use crate::script::faults::target_for;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Span, Start, Target, Trigger};
 use squall_core::replica::{Members, ReadBy, Traffic};

@@ -6,7 +6,7 @@ use super::conditions::Conditions;
 use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
 use crate::run::one::watch_without_digest;
-use crate::shrink::resolve::Resolver;
+use crate::script::resolve::Resolver;
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Expectation, Moment, Plan, Settle, Span};
 use squall_core::replica::{Members, Role};

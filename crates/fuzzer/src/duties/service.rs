@@ -2,7 +2,7 @@
 
 use super::conditions::OPERATIONS;
 use super::script::{Demand, Script, without};
-use crate::shrink::remove::target_for;
+use crate::script::faults::target_for;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Settle, Shape, Span, Target};
 use squall_core::replica::{Flow, ReadBy, Reads};

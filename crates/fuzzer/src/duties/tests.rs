@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::draw::plan::draw;
-use crate::run::timeout_probe;
+use crate::timers::Timers;
 use squall_core::plan::Found;
 use squall_judges::report::RunVerdict;
 use squall_language::scenario;
@@ -12,7 +12,7 @@ const PATIENCE: u64 = 12;
 
 /// The scenario of a duty for Squall's Raft, as read from its file. By default the seed chooses the duty.
 fn scenario_of(drawn: &Plan, wanted: Option<Duty>) -> Option<Plan> {
-    let tested = timeout_probe::tested(drawn.cluster.implementation, None);
+    let tested = Tested { is_foreign: false, timers: Timers::Drawn, bound: None };
     let mut choices = Stream::new(drawn.seed, "duty", 0, 0);
     let conditions = Conditions::new(drawn, tested, None, &mut choices)?;
     let (beginning, Ending::Rest(rest)) = rest::wait_for(&conditions, super::Allowance(u64::MAX))? else {

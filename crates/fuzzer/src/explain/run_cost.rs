@@ -82,7 +82,7 @@ mod tests {
         let text = r#"(format: 1, name: "blobs", duration: "1s", cluster: (voters: 3),
             clients: (count: 1, arrival: OpenLoop(rate: 20), value_bytes: "128KiB"))"#;
         let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
-        let report = crate::runner::report(&plan);
+        let report = crate::run::judged::report(&plan);
         assert!(weighted_events(&plan, &report) > 10 * report.events);
     }
 
@@ -94,7 +94,7 @@ mod tests {
                     for: Constant("{length}"), do: Starve(kind: Heartbeats, to: Node(1)))])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-            let report = crate::runner::report(&plan);
+            let report = crate::run::judged::report(&plan);
             let of_events = weighted_events(&plan, &report) - report.faults.len() as u64 * EVENTS_PER_FAULT;
             of_events / cost_of_run(&plan, &report.counters).max(report.events)
         };

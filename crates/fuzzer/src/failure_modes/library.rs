@@ -5,7 +5,7 @@ use super::table::fill::{NumberedRun, Table, Workers};
 use super::table::row::Row;
 use super::table::standing::Excuses;
 use super::table::verdict::{not_tested, verdict_of_table};
-use crate::runner::in_order;
+use crate::run::pool::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_judges::report::RunVerdict;

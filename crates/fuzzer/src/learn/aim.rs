@@ -7,9 +7,9 @@
 //! A *word* is a random `u64`. An `Expansion` derives any number of words from one.
 
 use super::situations::Situation;
+use crate::common_values::LONGEST;
 use crate::draw::faults::{fault, storm_trigger};
 use crate::draw::numbers::{choose, draw_by_magnitude, draw_duration, in_percent, one_in};
-use crate::draw::plan::LONGEST;
 use squall_core::plan::{
     Action, Fault, Hits, Plan, Profile, Shape, Start, Storm, StormRanges, Target, Trigger,
 };

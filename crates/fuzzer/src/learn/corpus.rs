@@ -16,7 +16,7 @@ use super::rarity::{UNIQUE, Visits};
 use super::recipe::Recipe;
 use super::situations::Situation;
 use crate::draw::numbers::{choose, in_percent, one_in};
-use crate::shrink::resolve::Resolver;
+use crate::script::resolve::Resolver;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Profile;
 use squall_core::rng::{Stream, below};

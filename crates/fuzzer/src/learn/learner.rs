@@ -13,7 +13,7 @@ use super::recipe::Recipe;
 use super::situations::{Situation, Situations};
 use crate::draw::numbers::one_in;
 use crate::draw::plan::{complete, unsupported};
-use crate::shrink::resolve::Resolver;
+use crate::script::resolve::Resolver;
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::rng::Stream;

@@ -1,7 +1,7 @@
 //! How long faults still have an effect after the last of them has ended. Times are in seconds.
 
 use super::estimates::{duration, seconds, seconds_before_settling};
-use crate::draw::faults::LONGEST_GAP_IN_MEANS;
+use crate::common_values::LONGEST_GAP_IN_MEANS;
 use squall_core::plan::{Action, Plan, Storm};
 
 /// By chance, this many times more faults of a storm may overlap than do on average.

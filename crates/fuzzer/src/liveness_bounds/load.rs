@@ -7,7 +7,7 @@
 use super::elections::Timing;
 use super::estimates::{most_arrivals, seconds, seconds_before_settling};
 use super::floods::Floods;
-use crate::draw::retries::USUAL_BACKOFF;
+use crate::common_values::USUAL_BACKOFF;
 use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::rng::Rate;
 

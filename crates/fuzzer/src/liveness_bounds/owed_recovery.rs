@@ -12,8 +12,8 @@
 use super::estimates::{duration, seconds};
 use super::owed_by_leaders::HEARTBEATS_UNTIL_RESEND;
 use super::recovery_bounds::{Bounds, with_real_timers};
-use crate::draw::plan::LONGEST;
-use crate::draw::timers::Timers;
+use crate::common_values::LONGEST;
+use crate::timers::Timers;
 use squall_core::plan::{Expectation, Moment, Plan, Span};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{Judgement, Report, RunVerdict};

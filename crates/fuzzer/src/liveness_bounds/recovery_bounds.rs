@@ -11,7 +11,7 @@ use super::estimates::seconds;
 use super::exemptions::{Exemption, may_accept_forgeries, may_be_disturbed, may_lose_quorum};
 use super::load::Load;
 use super::overload::Serving;
-use crate::draw::timers::Timers;
+use crate::timers::Timers;
 use squall_core::plan::{Clients, Core, Implementation, Plan};
 use squall_core::replica::ReadBy;
 use squall_core::time::Duration;

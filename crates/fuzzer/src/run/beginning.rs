@@ -78,25 +78,22 @@ impl<'p, O: Observer + Clone> Beginning<'p, O> {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
     use crate::draw::plan::draw;
     use crate::run::one::{Options, watch};
-    use crate::run::scout::Scout;
-    use crate::run::timeout_probe::tested;
     use crate::seeds::some_of;
-    use squall_core::trace::{Body, Record};
-    use squall_judges::report::Judges;
+    use squall_core::trace::Record;
     use squall_language::scenario::read_profile;
 
-    fn plans(profile: &'static str) -> impl Iterator<Item = Plan> {
+    pub(crate) fn plans(profile: &'static str) -> impl Iterator<Item = Plan> {
         let file = squall_scenarios::SHIPPED.get_file(format!("{profile}.ron")).expect("a file");
         let (profile, _) = read_profile(file.contents_utf8().expect("text")).expect("a profile");
         some_of(0..30)
             .map(move |seed| Plan { events: std::num::NonZeroU64::new(20_000), ..draw(&profile, seed) })
     }
 
-    fn records(plan: &Plan) -> Vec<Record> {
+    pub(crate) fn records(plan: &Plan) -> Vec<Record> {
         let mut records = Vec::new();
         watch(plan, plan.seed, &mut records, &Options::default()).expect("no panic");
         records
@@ -116,26 +113,5 @@ mod tests {
             assert!(beginning.reached.get().is_some_and(Option::is_some), "{}: it is copied", plan.seed);
             assert!(same == whole && other != whole, "{}, seed {}", plan.name, plan.seed);
         }
-    }
-
-    #[test]
-    fn probes_of_quorums_go_on_from_one_beginning_as_by_their_own_plans() {
-        let mut settled = 0;
-        for plan in plans("profiles/quick") {
-            let mut scout = Scout::new(&plan, Judges::new(&plan), None).until_the_end();
-            watch(&plan, plan.seed, &mut scout, &Options::default()).expect("no panic");
-            let tested = tested(plan.cluster.implementation, None);
-            let (quorums, _) = scout.probes.of_disarray(&plan, tested, 0).unwrap_or_default();
-            let [first, .., last] = quorums.as_slice() else { continue };
-            let settles = first.settle.expect("a probe settles").from;
-            let beginning = Beginning::new(first, Time::from_nanos(settles.nanos() - 1), Vec::new());
-            let (copied, _) = beginning.go_on(|mut world| {
-                world.go_on_as(last);
-                world.run()
-            });
-            assert!(copied == records(last), "seed {}", plan.seed);
-            settled += u64::from(copied.iter().any(|record| matches!(record.body, Body::SettledFor { .. })));
-        }
-        assert!(settled >= some_of(0..30).end / 3, "{settled}");
     }
 }

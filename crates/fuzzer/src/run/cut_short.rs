@@ -7,8 +7,8 @@
 use super::findings::statable;
 use super::judged::Run;
 use super::one::{Options, watch};
+use crate::script::resolve::Resolver;
 use crate::shrink::remove::{drop_events_after_end, drop_recovery};
-use crate::shrink::resolve::Resolver;
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -24,7 +24,7 @@ pub(crate) fn applies_to(plan: &Plan) -> bool {
 }
 
 /// A scenario that ends just after the plan has broken a rule, with its report.
-pub(super) fn finding(plan: &Plan, failure: &Failure, options: &Options) -> (Plan, Report) {
+pub(crate) fn finding(plan: &Plan, failure: &Failure, options: &Options) -> (Plan, Report) {
     let with_report = |plan: Plan| {
         let report = Run::new(&plan).with_options(options).judge().report();
         (plan, report)

@@ -2,7 +2,7 @@
 
 use super::judged::Run;
 use super::one::Options;
-use crate::shrink::resolve::Resolver;
+use crate::script::resolve::Resolver;
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;

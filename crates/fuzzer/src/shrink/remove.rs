@@ -5,8 +5,8 @@
 //! that it can recover, either for all nodes or only for a quorum, its *core*.
 
 use super::round::STEPS;
-use crate::draw::plan::PERFECT_LINK;
-use crate::draw::retries::USUAL_BACKOFF;
+use crate::common_values::{PERFECT_LINK, USUAL_BACKOFF};
+use crate::script::faults::{begin, finish, target_for};
 use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
@@ -133,23 +133,6 @@ pub(crate) fn drop_events_after_end(plan: &mut Plan) {
         if finish(fault).is_some_and(|until| until >= end) {
             fault.end = End::Never;
         }
-    }
-}
-
-/// When a scripted fault begins.
-pub(crate) fn begin(fault: &Fault) -> Time {
-    match fault.start {
-        Start::At(at) => at,
-        Start::When { .. } => Time::ZERO,
-    }
-}
-
-/// When a scripted fault ends.
-pub(crate) fn finish(fault: &Fault) -> Option<Time> {
-    match fault.end {
-        End::Never | End::When(_) => None,
-        End::Until(until) => Some(until),
-        End::For(length) => Some(begin(fault) + length),
     }
 }
 
@@ -319,14 +302,6 @@ fn renumber_target(target: &mut Target, number: Numbering<'_>) -> bool {
             !left.is_empty()
         }
         _ => true,
-    }
-}
-
-/// The simplest target for a set of nodes.
-pub(crate) fn target_for(nodes: NodeSet) -> Target {
-    match nodes.iter().collect::<Vec<_>>()[..] {
-        [node] => Target::Node(node),
-        _ => Target::Nodes(nodes),
     }
 }
 

@@ -4,11 +4,12 @@
 //! expectation on its own. A run *settles* when its faults are ended so that it can recover.
 
 use super::remove::{
-    LONG_CALM, Passes, begin, changed, earlier_faults, fewer_faults, fewer_nodes, finish, less_load,
-    plainer_faults, plainer_models, settle_for_all, settle_without_pause, shorter_faults, sooner, with,
+    LONG_CALM, Passes, changed, earlier_faults, fewer_faults, fewer_nodes, less_load, plainer_faults,
+    plainer_models, settle_for_all, settle_without_pause, shorter_faults, sooner, with,
     without_each_expectation,
 };
 use super::round::STEPS;
+use crate::script::faults::{begin, finish};
 use squall_core::plan::{End, Plan};
 use squall_core::time::{Duration, Time};
 

@@ -1,6 +1,7 @@
 //! Rounds the numbers of a plan that fails, to make it readable.
 
-use super::remove::{begin, changed, finish};
+use super::remove::changed;
+use crate::script::faults::{begin, finish};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Arrival, End, Plan, Start};
 use squall_core::rng::{Distribution, Rate};

@@ -5,7 +5,8 @@
 //! the time between them, their lengths, their targets, the seed. A single leap rarely fails in the wanted
 //! way, but leaps are short, so thousands can be tried.
 
-use super::remove::{begin, drop_recovery, finish, switch_off, with_voters, without_groups};
+use super::remove::{drop_recovery, switch_off, with_voters, without_groups};
+use crate::script::faults::{begin, finish};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{
     Action, Arrival, Between, Clients, Edge, End, Fault, Milestone, Plan, Shape, Start, Target,

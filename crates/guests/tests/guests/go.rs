@@ -1,6 +1,6 @@
 //! Modules made with Go, run by the program: the docs' example, etcd's Raft and HashiCorp's.
 
-use squall_core::ids::{NodeId, RequestId, Index};
+use squall_core::ids::{Index, NodeId, RequestId};
 use squall_core::replica::{Boot, Effect, Effects, Input, Members, Recovered, Replica, Software};
 use squall_core::rng::Stream;
 use squall_core::time::LocalTime;
@@ -201,7 +201,8 @@ fn assert_copy_goes_on(module: &Path) {
     let recovered = &Recovered { genesis: Some(Members::of_voters([NodeId(1)])), ..Recovered::default() };
     let (options, stream, mut now) = (&plan.cluster.raft, Stream::new(1, "test", 0, 0), LocalTime::ZERO);
     let (commit, files) = (Index::ZERO, &[]);
-let boot = Boot { id: NodeId(1), options, recovered, commit, files, stream, now, is_first: false, priority: 0 };
+    let boot =
+        Boot { id: NodeId(1), options, recovered, commit, files, stream, now, is_first: false, priority: 0 };
     let mut out = Effects::default();
     let mut node = software.boot(boot, &mut out).expect("it starts");
     lead(&mut *node, (&mut now, &mut out), 50);

@@ -4,10 +4,10 @@
 //! serves most operations. So it takes about half of a run's events, though most clusters recover within an
 //! election timeout or two. A [`Scout`] observes a run in place of its judges, and ends it then.
 
-use super::cut_short;
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::FloodGauge;
 use crate::liveness_bounds::probes::Probes;
+use crate::run::cut_short;
 use squall_core::ids::Address;
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan};

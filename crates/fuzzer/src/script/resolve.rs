@@ -5,7 +5,7 @@
 //! the world starts a fault that waited for a target or a milestone one nanosecond later, and handles faults
 //! of the same instant in a fixed order (`world/fault_schedule`).
 
-use super::remove::target_for;
+use crate::script::faults::target_for;
 use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet, RecordId};
 use squall_core::plan::{

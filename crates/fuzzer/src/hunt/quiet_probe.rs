@@ -1,8 +1,8 @@
 //! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
 
-use super::beginning::Beginning;
-use super::judged::{JudgedRun, Run};
-use super::one::{Options, watch_without_digest};
+use crate::run::beginning::Beginning;
+use crate::run::judged::{JudgedRun, Run};
+use crate::run::one::{Options, watch_without_digest};
 use crate::shrink::signature::Failure;
 use squall_core::ids::{Address, Index, NodeId};
 use squall_core::plan::{Expectation, Plan};
@@ -114,5 +114,36 @@ impl Observer for Watched {
 
     fn is_done(&self) -> bool {
         self.is_met && !self.judges.accuse()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::hunt::scout::Scout;
+    use crate::hunt::timeout_probe::tested;
+    use crate::run::beginning::tests::{plans, records};
+    use crate::run::one::watch;
+    use crate::seeds::some_of;
+
+    #[test]
+    fn probes_of_quorums_go_on_from_one_beginning_as_by_their_own_plans() {
+        let mut settled = 0;
+        for plan in plans("profiles/quick") {
+            let mut scout = Scout::new(&plan, Judges::new(&plan), None).until_the_end();
+            watch(&plan, plan.seed, &mut scout, &Options::default()).expect("no panic");
+            let tested = tested(plan.cluster.implementation, None);
+            let (quorums, _) = scout.probes.of_disarray(&plan, tested, 0).unwrap_or_default();
+            let [first, .., last] = quorums.as_slice() else { continue };
+            let settles = first.settle.expect("a probe settles").from;
+            let beginning = Beginning::new(first, Time::from_nanos(settles.nanos() - 1), Vec::new());
+            let (copied, _) = beginning.go_on(|mut world| {
+                world.go_on_as(last);
+                world.run()
+            });
+            assert!(copied == records(last), "seed {}", plan.seed);
+            settled += u64::from(copied.iter().any(|record| matches!(record.body, Body::SettledFor { .. })));
+        }
+        assert!(settled >= some_of(0..30).end / 3, "{settled}");
     }
 }

@@ -1,8 +1,8 @@
 //! Measures the election timeouts of software that does not come with Squall.
 
-use super::one::{Options, watch};
-use crate::draw::timers::{SETTINGS, Timeouts, Timers};
 use crate::liveness_bounds::owed_recovery::Tested;
+use crate::run::one::{Options, watch};
+use crate::timers::{SETTINGS, Timeouts, Timers};
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::replica::Role;

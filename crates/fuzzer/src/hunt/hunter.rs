@@ -4,14 +4,10 @@
 //! [`Hunt::series`], and a run builds on those before it in its series. Series are independent, so threads
 //! and shards take whole series, and any run can be made again from the beginning of its series.
 
-use super::judged::{JudgedRun, Run};
-use super::one::{Options, watch};
-use super::pool::{in_order, in_turns};
 use super::scout::{Scout, is_service};
 use super::unjudged::Unjudged;
-use super::{cut_short, quiet_probe, repeat, timeout_probe};
+use super::{quiet_probe, timeout_probe};
 use crate::draw::plan::{SAMPLE, draw, fit, left_out, with_transport};
-use crate::draw::timers::{Timers, usual_timeout};
 use crate::learn::learner::{Choice, Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::{
@@ -19,7 +15,12 @@ use crate::liveness_bounds::event_limit::{
 };
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
+use crate::run::judged::{JudgedRun, Run};
+use crate::run::one::{Options, watch};
+use crate::run::pool::{in_order, in_turns};
+use crate::run::{cut_short, repeat};
 use crate::shrink::signature::Failure;
+use crate::timers::{Timers, usual_timeout};
 use crate::{claims, demands, duties};
 use squall_core::plan::{Expectation, Implementation, Plan, Profile, Transport};
 use squall_core::time::{Duration, Time};

@@ -1,0 +1,7 @@
+//! A *hunt* makes the random runs of a profile, one for each seed. Start with `hunter`.
+
+pub(crate) mod hunter;
+mod quiet_probe;
+mod scout;
+pub(crate) mod timeout_probe;
+pub(crate) mod unjudged;
