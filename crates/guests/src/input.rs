@@ -1,6 +1,6 @@
 //! Encodes a guest's input: `now: u64 | which: u8`, then the fields of that input. Little-endian.
 
-use squall_core::ids::{Index, NodeSet};
+use squall_core::ids::NodeSet;
 use squall_core::replica::{Boot, Change, Input, Members, Membership, Options, ReadBy};
 use squall_core::time::LocalTime;
 

@@ -70,12 +70,12 @@ impl Node {
         input::boot(&boot, chance.word(), members, loaded.about.saves.then_some(boot.files), &mut laid_out);
         let (now, check) = (boot.now.nanos(), EffectCheck::new(boot.recovered));
         let snapshot = boot.recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.data.len());
-        let budget = Budget::new(now, [check.bytes(), snapshot as u64, stored.len() as u64]);
+        let budget = Budget::new(now, [check.bytes(), snapshot as u64, boot.files.len() as u64]);
         let node = loaded
             .start(now, chance, files)
             .and_then(|parts| Self::new(boot.id, loaded, parts, check, budget));
         let mut node = node.map_err(|error| Unrecoverable(format!("no instance can be made: {error}")))?;
-        (node.input, node.history, node.now) = (laid_out, xxh3_64(stored), boot.now);
+        (node.input, node.history, node.now) = (laid_out, xxh3_64(boot.files), boot.now);
         match node.take(out) {
             Err(Wrong::Unrecoverable(why)) => Err(Unrecoverable(why)),
             Err(Wrong::Failed(what)) => {
