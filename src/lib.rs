@@ -165,12 +165,4 @@ pub mod internal {
             Breaks, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, Verdict, hunt, race,
         };
     }
-
-    /// `squall study`.
-    pub mod study {
-        pub use crate::compare::study::{
-            CellResult, Figures, Kind, PERCENTILES, Quantity, Results, Samples, csv, html, json, key,
-            key_with, markdown, picture, quantities, render,
-        };
-    }
 }

@@ -5,7 +5,7 @@ use super::inputs::{beside, understand};
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
 use crate::compare::study::folder::{self, Held, NotTaken};
-use crate::compare::study::{Results, Work, csv, html, json, markdown_linked, render, screen};
+use crate::compare::study::{Results, Work, csv, html, json, markdown, render, screen};
 use crate::fuzz::campaign::Group;
 use crate::render::report_files::FORMS;
 use crate::system::files;
@@ -171,7 +171,7 @@ fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output
         Form::Text if arguments.full => output.print(render(results, &output.form())),
         Form::Text => output.print(screen(results, &output.form())),
         Form::Csv => output.print(csv(results)),
-        Form::Markdown => output.print(markdown_linked(results, None)),
+        Form::Markdown => output.print(markdown(results, None)),
         Form::Html => output.print(html(results)),
         Form::Json => {
             answer::give(json(results, Some(&Host { wall_ns })));

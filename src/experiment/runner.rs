@@ -8,7 +8,6 @@ use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
 use squall_fuzzer::runner::weighted_events;
 use squall_fuzzer::runner::{self, Progress, Run, abandoning_when, in_order};
-use squall_fuzzer::study;
 use squall_judges::report::{Judges, Report};
 use squall_language::scenario::runs_in_memory;
 use std::cell::OnceCell;
@@ -165,7 +164,7 @@ impl Runner {
         &self,
         count: u64,
         trial: &(dyn Fn(u64) -> (Cell, u64) + Sync),
-    ) -> Option<Vec<study::Trial>> {
+    ) -> Option<Vec<Trial>> {
         let run = |number| {
             let (cell, seed) = trial(number);
             run_trial(&cell, seed)
@@ -179,7 +178,7 @@ impl Runner {
     }
 
     /// Makes one such run with each of these seeds.
-    pub(crate) fn repeat(&self, cell: &Cell, seeds: &Range<u64>) -> Option<Vec<study::Trial>> {
+    pub(crate) fn repeat(&self, cell: &Cell, seeds: &Range<u64>) -> Option<Vec<Trial>> {
         self.trials(seeds.end - seeds.start, &|number| (cell.clone(), seeds.start + number))
     }
 
@@ -233,9 +232,10 @@ pub(crate) fn trial_of_variant(original: &Plan, variant: &Plan, report: &Report,
 }
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.
-pub(crate) fn run_trial(cell: &Cell, seed: u64) -> anyhow::Result<study::Trial> {
-    runner::trial(cell, seed)
-        .map_err(|panicked| anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))
+pub(crate) fn run_trial(cell: &Cell, seed: u64) -> anyhow::Result<Trial> {
+    let run = runner::watched_trial(cell, seed);
+    let run = run.map_err(|panicked| anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))?;
+    Ok(Trial::of_watched(&cell.plan, &run, None))
 }
 
 #[cfg(test)]

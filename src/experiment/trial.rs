@@ -1,5 +1,8 @@
 //! The facts of one run from which its metrics follow.
 //!
+//! Every comparison has this one record of a run, whether it comes from a report, from the measurement of a
+//! study, or from a stored report that `diff` reads.
+//!
 //! **Advice leaves out the first election of a run**: nobody tunes a cluster for it. The wait for the first
 //! leader does count from the first scheduled fault on, and where it takes unusually long. Otherwise a
 //! cluster that starts late would seem to be spared its faults.
@@ -11,6 +14,7 @@ use squall_core::plan::{Expectation, Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_fuzzer::failure_modes::first_scheduled_fault;
+use squall_fuzzer::study::{Measured, WatchedElection, WatchedRun};
 use squall_judges::report::{
     Counters, ExtendedReport, FaultSpan, Judgement, Metrics, Report, RunVerdict, ServiceFigures, Untested,
 };
@@ -45,6 +49,10 @@ pub(crate) struct Trial {
     pub(crate) leaderless: u64,
     pub(crate) longest_leaderless: u64,
     pub(crate) election_figures: Option<ElectionFigures>,
+    /// The one election that a study has measured. Such a run has no other figures.
+    pub(crate) watched_election: Option<Box<WatchedElection>>,
+    /// Whether a node panicked before a study's measurement was over.
+    pub(crate) panicked: bool,
     pub(crate) elections: u64,
     pub(crate) leader_changes: u64,
     /// Total time for which members lagged.
@@ -205,7 +213,6 @@ impl Trial {
 
         let end_of_run = Time::ZERO + report.simulated;
         let lags = report.lags.iter().map(|lag| lag.to.unwrap_or(end_of_run).since(lag.from).nanos());
-        let Counters { calls_failed, requests_sent, frames_sent, client_frames_sent, .. } = report.counters;
 
         Self {
             verdict: report.verdict,
@@ -223,12 +230,6 @@ impl Trial {
                 .filter(|check| matches!(check.verdict, Verdict::Violated(_)))
                 .map(|check| check.name)
                 .collect(),
-            length: report.simulated.nanos(),
-            invoked: report.service.invoked,
-            begun: service.operations,
-            done: service.done,
-            service: (report.service.invoked > 0).then_some(ServiceTimes::new(service)),
-            own_downtime: service.downtime.nanos(),
             mean_latency: report.service.latency.map(|latency| latency.mean),
             tail_latency: report.service.latency.map(|latency| latency.p99),
             leaderless: report.leaderless().nanos(),
@@ -238,9 +239,64 @@ impl Trial {
                 .map(|period| period.vacant.nanos())
                 .max()
                 .unwrap_or(0),
-            elections: report.counters.elections,
-            leader_changes: report.counters.leader_changes,
             lagging: lags.fold(0, u64::saturating_add),
+            ..Self::of_counts(report.simulated, &report.counters, report.service.invoked, service)
+        }
+    }
+
+    /// A run of a study of this plan. Operations are late after `late_after`, or else by its own latency.
+    pub(crate) fn of_watched(plan: &Plan, run: &WatchedRun, late_after: Option<Duration>) -> Self {
+        let figures = match &run.measured {
+            Measured::Election(election) => {
+                Self { watched_election: Some(Box::new(*election)), ..Self::default() }
+            }
+            Measured::Availability(metrics) => Self::of_metrics(plan, metrics, run.end.time, late_after),
+        };
+        Self {
+            verdict: run.verdict,
+            failure: (run.verdict != RunVerdict::Pass).then(|| run.verdict.to_string()),
+            broken_rules: Vec::from_iter(run.broken_rule),
+            panicked: run.panicked,
+            ..figures
+        }
+    }
+
+    /// The figures of a whole run without a report. As in any comparison, the cold start counts apart.
+    fn of_metrics(plan: &Plan, metrics: &Metrics, end: Time, late_after: Option<Duration>) -> Self {
+        let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
+        let faults = metrics.faults();
+        let start = record.start_of_comparison(&account, &faults);
+
+        // The threshold may be above the run's own, so the comparable figures need not have it.
+        let account = late_after.map(|threshold| account.late_after(threshold)).unwrap_or(account);
+        let service = account.availability_since(start);
+        let comparable = Comparable::new(&account.comparable_since(plan, &faults, start), &record);
+
+        let invoked = metrics.service(end).invoked;
+        let mut trial = Self {
+            election_figures: Some(ElectionFigures::new(&record)),
+            busy: metrics.utilisation(end).map(|busy| busy.mean_ppb),
+            comparable: Some(comparable),
+            yardstick: (invoked > 0).then_some(Yardstick { late_after_ns: late_after.map(Duration::nanos) }),
+            ends_in_outage: account.ends_in_outage(),
+            ..Self::of_counts(end.since(Time::ZERO), &metrics.counters(), invoked, &service)
+        };
+        trial.set_cold_start_apart();
+        trial
+    }
+
+    /// A run of this length with these counters, in which `invoked` operations got this service.
+    fn of_counts(length: Duration, counters: &Counters, invoked: u64, service: &ServiceFigures) -> Self {
+        let Counters { calls_failed, requests_sent, frames_sent, client_frames_sent, .. } = *counters;
+        Self {
+            length: length.nanos(),
+            invoked,
+            begun: service.operations,
+            done: service.done,
+            service: (invoked > 0).then_some(ServiceTimes::new(service)),
+            own_downtime: service.downtime.nanos(),
+            elections: counters.elections,
+            leader_changes: counters.leader_changes,
             traffic: Some(Traffic { calls_failed, requests_sent, frames_sent, client_frames_sent }),
             ..Self::default()
         }

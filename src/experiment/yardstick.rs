@@ -129,12 +129,9 @@ impl Yardstick {
     }
 
     fn apply(self, trial: &mut Trial) {
+        trial.set_cold_start_apart();
         let Some(comparable) = &trial.comparable else { return };
         trial.yardstick = Some(self);
-        trial.leaderless = comparable.leaderless_ns;
-        trial.longest_leaderless = comparable.longest_leaderless_ns;
-        trial.mean_latency = comparable.latency_mean_ns;
-        trial.tail_latency = comparable.latency_p99_ns;
 
         let is_chosen = |figures: &&ByThreshold| Some(figures.late_after_ns) == self.late_after_ns;
         if let Some(figures) = comparable.by_threshold.iter().find(is_chosen) {
@@ -165,6 +162,17 @@ impl Yardstick {
             }
             None => "On all sides, the cold start counts apart.".into(),
         }
+    }
+}
+
+impl Trial {
+    /// Takes those of its comparable figures that depend on no threshold.
+    pub(super) fn set_cold_start_apart(&mut self) {
+        let Some(comparable) = &self.comparable else { return };
+        self.leaderless = comparable.leaderless_ns;
+        self.longest_leaderless = comparable.longest_leaderless_ns;
+        self.mean_latency = comparable.latency_mean_ns;
+        self.tail_latency = comparable.latency_p99_ns;
     }
 }
 

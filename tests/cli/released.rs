@@ -490,10 +490,6 @@ fn a_study_goes_on_in_its_folder_and_keeps_what_another_version_measured() {
         assert!(stderr(&output).contains(&format!("kept in {aside}\n24 trials")), "{}", stderr(&output));
         for (text, file) in old {
             assert_eq!(release.read(&format!("{aside}/{file}")), text);
-            assert!(
-                !file.starts_with("cells") || squall::internal::study::Samples::parse(&text).is_some(),
-                "{file}"
-            );
         }
         assert_eq!(release.read("study/notes.txt"), "mine");
         assert!(!stderr(&release.squall("study study.ron --seeds 0..4 --out study")).contains("note:"));

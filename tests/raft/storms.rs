@@ -98,3 +98,25 @@ fn answers_before_the_flush_are_always_noticed() {
         assert!(report.evidence.is_some_and(|evidence| evidence.chain.len() > 1), "seed {seed}");
     }
 }
+
+/// Candidates that ask before their term is durable break no rule.
+#[test]
+fn eager_votes_are_safe() {
+    let text =
+        std::fs::read_to_string(crate::common::path("scenarios/profiles/default.ron")).expect("a profile");
+    let (profile, _) = squall_language::scenario::read_profile(&text).expect("a profile");
+    let mut elections = 0;
+    for seed in some_of(0..150) {
+        let mut plan = squall_fuzzer::fuzz::draw(&profile, seed);
+        plan.cluster.raft.eager_votes = true;
+        let report = squall_fuzzer::runner::report(&plan);
+        assert!(
+            !matches!(report.verdict, RunVerdict::Safety | RunVerdict::Panicked),
+            "seed {seed}: {:?} {:?}",
+            report.verdict,
+            report.checks
+        );
+        elections += report.counters.elections;
+    }
+    assert!(elections > 2 * some_of(0..150).end, "{elections}");
+}

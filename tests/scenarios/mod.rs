@@ -1,7 +1,6 @@
-//! The scenario language, and the scenarios and studies that come with Squall.
+//! The scenario language, and the scenarios that come with Squall.
 
 mod language;
 mod regressions;
 mod shipped;
 mod sites;
-mod studies;

@@ -1,43 +1,88 @@
-//! One trial of a study.
+//! What a trial of a study measures. The program makes its figures from that.
 //!
 //! A trial ends as soon as its values are known. All cells use the same seeds, and results are taken in
 //! order, so nothing depends on the number of threads.
 
-use serde::{Deserialize, Serialize};
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Measure, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
-use squall_judges::report::{
-    Announced, ComparableService, Metrics, RoundCounts, RoundResult, Rounds, RunVerdict, Succession,
-};
+use squall_core::world::End;
+use squall_judges::report::{Announced, Metrics, RoundCounts, RoundResult, Rounds, RunVerdict, Succession};
 
-/// Shares are in parts of this.
-const BILLION: u128 = 1_000_000_000;
-
-/// The result of a trial.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trial {
-    /// The value of each quantity, if it had one by the end of the run.
-    pub values: Vec<Option<u64>>,
-    /// Whether the software under test panicked before the end of the trial.
+/// A run that lasted until its measurement was over.
+#[derive(Debug)]
+pub struct WatchedRun {
+    /// What it measured.
+    pub measured: Measured,
+    /// How it ended.
+    pub end: End,
+    /// Whether the software under test panicked before that.
     pub panicked: bool,
+    /// The verdict on its safety. It is a pass if that was not checked or the scenario waives or expects the
+    /// broken rule, and vacuous if no fault began or an operation was refused.
+    pub verdict: RunVerdict,
+    /// The first rule that broke.
+    pub broken_rule: Option<&'static str>,
 }
 
-/// What speaks against the safety of a trial.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Flaw {
-    /// The verdict on its safety. It is a pass if the scenario waives or expects the broken rule, and vacuous
-    /// if no fault began or an operation was refused.
-    pub verdict: RunVerdict,
-    /// The first rule that broke; none if a rule was only undecided.
-    pub broken_rule: Option<String>,
+/// The result of a [`Measure`].
+#[derive(Debug)]
+pub enum Measured {
+    /// The first election, or the one after a fault.
+    Election(WatchedElection),
+    /// The measurements of a whole run.
+    Availability(Box<Metrics>),
+}
+
+/// One election. A figure is `None` if the run ended before it was known, or the measure lacks it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct WatchedElection {
+    /// From the beginning of the run until the victory, or from the loss of a leader until all reachable
+    /// nodes had heard from a new one.
+    pub total: Option<Duration>,
+    /// The part of it before the first candidacy.
+    pub detect: Option<Duration>,
+    /// The part from there to the victory.
+    pub elect: Option<Duration>,
+    /// The part after the victory.
+    pub announce: Option<Duration>,
+    /// From the loss of a leader until the victory of one that lasted until it was announced.
+    pub established: Option<Duration>,
+    /// Number of terms with candidates.
+    pub terms: Option<u64>,
+    /// Number of those with several candidates and no winner.
+    pub split_votes: Option<u64>,
+    /// Whether the first term was one of them.
+    pub first_term_split: Option<bool>,
+    /// Number of terms whose only candidate lost.
+    pub lone_losers: Option<u64>,
+    /// Number of earlier leaders that were not stable.
+    pub deposed: Option<u64>,
+    /// Whether the fault led to an election at all.
+    pub is_failover: Option<bool>,
+    /// How often the old leader was missing and then resumed its term.
+    pub interruptions: Option<u64>,
+}
+
+impl WatchedElection {
+    /// An election of which only the rounds are known.
+    fn of_rounds(rounds: RoundCounts, is_finished: bool) -> Self {
+        let first = rounds.first.filter(|first| *first != RoundResult::Open);
+        Self {
+            terms: is_finished.then_some(rounds.all),
+            split_votes: is_finished.then_some(rounds.split_votes),
+            first_term_split: first.map(|first| first == RoundResult::Split),
+            lone_losers: is_finished.then_some(rounds.lone_losers),
+            ..Self::default()
+        }
+    }
 }
 
 /// Observes a trial.
 #[derive(Clone, Debug)]
-pub struct Watch {
+pub(crate) struct Watch {
     measurement: Measurement,
     is_done: bool,
     panicked: bool,
@@ -47,12 +92,12 @@ pub struct Watch {
 enum Measurement {
     FirstLeader(FirstLeader),
     Election(Box<ElectionAfterFault>),
-    Availability { plan: Box<Plan>, metrics: Box<Metrics> },
+    Availability(Box<Metrics>),
 }
 
 impl Watch {
     /// Prepares a trial of this plan.
-    pub fn new(plan: &Plan, measure: Measure) -> Self {
+    pub(crate) fn new(plan: &Plan, measure: Measure) -> Self {
         let metrics = || Metrics::new(plan).without_causes();
         let measurement = match measure {
             Measure::FirstLeader => Measurement::FirstLeader(FirstLeader::default()),
@@ -69,27 +114,19 @@ impl Watch {
                 announced: None,
                 resumed: None,
             })),
-            Measure::Availability => {
-                Measurement::Availability { plan: Box::new(plan.clone()), metrics: Box::new(metrics()) }
-            }
+            Measure::Availability => Measurement::Availability(Box::new(metrics())),
         };
         Self { measurement, is_done: false, panicked: false }
     }
 
-    /// The threshold for late operations that suits this trial; none unless it measures availability.
-    pub fn own_threshold(&self, end: Time) -> Option<Duration> {
-        let Measurement::Availability { metrics, .. } = &self.measurement else { return None };
-        Some(metrics.account(end).own_threshold())
-    }
-
-    /// The result of the trial, which ended at this time.
-    pub fn trial(&self, end: Time) -> Trial {
-        let values = match &self.measurement {
-            Measurement::FirstLeader(first) => first.values(self.is_done),
-            Measurement::Election(election) => election.values(self.is_done, end),
-            Measurement::Availability { plan, metrics } => availability(plan, metrics, None, end),
+    /// The run that it has watched, which had this end.
+    pub(crate) fn finish(self, end: End) -> WatchedRun {
+        let measured = match self.measurement {
+            Measurement::FirstLeader(first) => Measured::Election(first.figures(self.is_done)),
+            Measurement::Election(election) => Measured::Election(election.figures(self.is_done, end.time)),
+            Measurement::Availability(metrics) => Measured::Availability(metrics),
         };
-        Trial { values, panicked: self.panicked }
+        WatchedRun { measured, end, panicked: self.panicked, verdict: RunVerdict::Pass, broken_rule: None }
     }
 }
 
@@ -101,7 +138,7 @@ impl Observer for Watch {
         match &mut self.measurement {
             Measurement::FirstLeader(first) => self.is_done = first.ends_with(record),
             Measurement::Election(election) => self.is_done = election.ends_with(record),
-            Measurement::Availability { metrics, .. } => metrics.observe(record),
+            Measurement::Availability(metrics) => metrics.observe(record),
         }
         self.panicked |= matches!(record.body, Body::Panicked { .. });
     }
@@ -164,24 +201,23 @@ impl FirstLeader {
         self.leader = by;
     }
 
-    fn values(&self, is_done: bool) -> Vec<Option<u64>> {
+    fn figures(&self, is_done: bool) -> WatchedElection {
         // A leader does not count if the run ended before it was stable.
         let leader = self.leader.filter(|_| is_done);
 
         // The first candidacy divides the total time in two.
-        let total = leader.map(|leader| leader.since.nanos());
-        let detect = self.rounds.first_campaign(Time::ZERO).map(Time::nanos);
-        let elect = total.zip(detect).map(|(total, detect)| total.saturating_sub(detect));
+        let total = leader.map(|leader| leader.since.since(Time::ZERO));
+        let campaign = self.rounds.first_campaign(Time::ZERO);
 
         let rounds =
             self.rounds.results().filter(|(term, _)| leader.is_none_or(|leader| *term <= leader.term));
-        let [terms, split_votes, first_split, lone_losers] =
-            values_of_rounds(rounds.map(|(_, result)| result).collect(), is_done);
-
-        let mut values = vec![total, detect, elect, terms, split_votes, first_split];
-        values.extend(self.stable_after.map(|_| leader.map(|_| self.deposed)));
-        values.push(lone_losers);
-        values
+        WatchedElection {
+            total,
+            detect: campaign.map(|campaign| campaign.since(Time::ZERO)),
+            elect: leader.zip(campaign).map(|(leader, campaign)| leader.since.since(campaign)),
+            deposed: self.stable_after.and(leader).map(|_| self.deposed),
+            ..WatchedElection::of_rounds(rounds.map(|(_, result)| result).collect(), is_done)
+        }
     }
 }
 
@@ -250,7 +286,7 @@ impl ElectionAfterFault {
         self.resumed.is_none_or(|resumed| first.from < resumed).then_some(first)
     }
 
-    fn values(&self, is_done: bool, end: Time) -> Vec<Option<u64>> {
+    fn figures(&self, is_done: bool, end: Time) -> WatchedElection {
         let election = self.election(end);
         let interruptions = self.began.map(|began| {
             let record = self.metrics.election_record(&self.plan, end);
@@ -261,78 +297,17 @@ impl ElectionAfterFault {
 
         // The total time has three parts: up to the first candidacy, the victory, and its announcement.
         let announced = election.zip(self.announced).filter(|_| is_done);
-        let times = [
-            announced.map(|(election, heard)| heard.at.since(election.from)),
-            election.and_then(|election| election.detect),
-            election.and_then(|election| election.elect()),
-            announced.map(|(election, heard)| heard.at.since(election.to)),
-        ];
-
-        let mut values = times.map(|time| time.map(Duration::nanos)).to_vec();
-        values.extend(
-            election
-                .map_or([None; 4], |election| values_of_rounds(election.rounds, !election.is_unfinished())),
-        );
-        values.push(announced.map(|(election, heard)| heard.led.since(election.from).nanos()));
-        values.extend([self.began.map(|_| election.is_some().into()), interruptions]);
-        values
+        let rounds =
+            election.map(|election| WatchedElection::of_rounds(election.rounds, !election.is_unfinished()));
+        WatchedElection {
+            total: announced.map(|(election, heard)| heard.at.since(election.from)),
+            detect: election.and_then(|election| election.detect),
+            elect: election.and_then(|election| election.elect()),
+            announce: announced.map(|(election, heard)| heard.at.since(election.to)),
+            established: announced.map(|(election, heard)| heard.led.since(election.from)),
+            is_failover: self.began.map(|_| election.is_some()),
+            interruptions,
+            ..rounds.unwrap_or_default()
+        }
     }
-}
-
-/// The terms of an election, its split votes, whether its first term split, and its lone losers.
-fn values_of_rounds(rounds: RoundCounts, is_finished: bool) -> [Option<u64>; 4] {
-    let first = rounds.first.filter(|first| *first != RoundResult::Open);
-    [
-        is_finished.then_some(rounds.all),
-        is_finished.then_some(rounds.split_votes),
-        first.map(|first| (first == RoundResult::Split).into()),
-        is_finished.then_some(rounds.lone_losers),
-    ]
-}
-
-/// The values for the availability over a run. As in any comparison, the cold start counts apart.
-pub(crate) fn availability(
-    plan: &Plan,
-    metrics: &Metrics,
-    late_after: Option<Duration>,
-    end: Time,
-) -> Vec<Option<u64>> {
-    let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
-    let faults = metrics.faults();
-    let start = record.start_of_comparison(&account, &faults);
-    let leaderless = record.leaderless_since(start).map(Duration::nanos);
-
-    let account = late_after.map(|threshold| account.late_after(threshold)).unwrap_or(account);
-    let clients = account.availability_since(start);
-
-    let service = metrics.service(end);
-    let counters = metrics.counters();
-    let per_second = clients.done as f64 * 1e9 / clients.observed.nanos().max(1) as f64;
-    let has_clients = service.invoked > 0;
-    vec![
-        share(end.nanos().saturating_sub(leaderless.clone().sum()), end.nanos()),
-        share(clients.done, clients.operations),
-        Some(leaderless.max().unwrap_or(0)),
-        Some(counters.leader_changes),
-        share(clients.uptime.nanos(), clients.observed.nanos()),
-        has_clients.then_some(clients.longest_outage.nanos()),
-        has_clients.then_some(clients.downtime.nanos()),
-        has_clients.then(|| per_second.round() as u64),
-        Some(counters.calls_failed),
-        has_clients.then(|| counters.requests_sent.saturating_sub(service.invoked)),
-        Some(counters.frames_sent + counters.client_frames_sent),
-        clients.mean_wait.map(Duration::nanos),
-        Some(record.cold_start().map_or(0, |cold_start| cold_start.length().nanos())),
-        late_after.filter(|_| has_clients).map(Duration::nanos),
-        has_clients.then(|| account.ends_in_outage().into()),
-        Some(record.failovers().last().is_some_and(|last| last.is_unfinished()).into()),
-        Some(ComparableService::last_trigger(plan, &faults).nanos()),
-        account.comparable_since(plan, &faults, start).tail_latency.map(Duration::nanos),
-        metrics.utilisation(end).map(|busy| busy.mean_ppb),
-    ]
-}
-
-/// A share in parts per billion; `None` if the whole is zero.
-fn share(part: u64, whole: u64) -> Option<u64> {
-    (whole > 0).then(|| (u128::from(part) * BILLION / u128::from(whole)) as u64)
 }

@@ -14,7 +14,7 @@ use squall_judges::report::{Host, RunVerdict};
 
 /// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single
 /// trials, for each cell and quantity; null where a trial did not show it.
-pub fn json(results: &Results, host: Option<&Host>) -> String {
+pub(crate) fn json(results: &Results, host: Option<&Host>) -> String {
     #[derive(Serialize)]
     struct Document<'a> {
         study: &'a Results,
@@ -50,7 +50,7 @@ fn each(results: &Results) -> String {
 }
 
 /// The results as CSV (RFC 4180): a line for each cell and quantity. New columns come last.
-pub fn csv(results: &Results) -> String {
+pub(crate) fn csv(results: &Results) -> String {
     let mut head: Vec<String> = results.axes.clone();
     let columns = ["quantity", "kind", "trials", "unfinished", "n", "mean", "low", "high"];
     head.extend(columns.map(str::to_string));
@@ -104,13 +104,8 @@ fn quoted(text: &str) -> String {
     }
 }
 
-/// The results as Markdown: a table for each quantity.
-pub fn markdown(results: &Results) -> String {
-    markdown_linked(results, None)
-}
-
-/// The same, with the picture at this URL.
-pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> String {
+/// The results as Markdown: the picture at this URL, if any, and a table for each quantity.
+pub(crate) fn markdown(results: &Results, picture: Option<&str>) -> String {
     let mut text = format!("# {}\n", literal(&results.name));
     if !results.about.is_empty() {
         text += &format!("\n{}\n", prose(&results.about));

@@ -9,7 +9,8 @@
 //! **A report is written in all its forms or in none**: they are written to temporary files first, then moved
 //! into place together.
 
-use super::{Results, csv, html, json, markdown_linked, picture, render};
+use super::html::picture;
+use super::{Results, csv, html, json, markdown, render};
 use crate::render::json::indented;
 use crate::render::page::FILED;
 use crate::system::files::{create_folder, together, write_file};
@@ -146,7 +147,7 @@ pub(crate) fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> 
     let mut forms = vec![
         ("txt", render(results, &FILED)),
         ("csv", csv(results)),
-        ("md", markdown_linked(results, picture.as_ref().map(|_| "results.svg"))),
+        ("md", markdown(results, picture.as_ref().map(|_| "results.svg"))),
         ("html", html(results)),
         ("json", json(results, None)),
     ];

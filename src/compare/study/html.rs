@@ -18,7 +18,7 @@ const SHOWN: usize = 4;
 const ROWS: usize = 500;
 
 /// The results as a self-contained HTML page.
-pub fn html(results: &Results) -> String {
+pub(crate) fn html(results: &Results) -> String {
     let body = html! {
         h1 { (results.name) }
         p { (size(results)) "." }
@@ -31,7 +31,7 @@ pub fn html(results: &Results) -> String {
 }
 
 /// The first chart as an SVG file; none if no time was measured.
-pub fn picture(results: &Results) -> Option<String> {
+pub(super) fn picture(results: &Results) -> Option<String> {
     let (place, quantity) = results.quantities().find(|(_, quantity)| quantity.kind == Kind::Time)?;
     let group = groups(results, quantity).into_iter().next()?;
     let all = group.curves(place);

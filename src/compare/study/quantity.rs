@@ -1,13 +1,16 @@
 //! The quantities that a study measures.
 
+use crate::experiment::Trial;
 use crate::experiment::metric::{self, Metric, Unit};
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Measure;
+use squall_core::time::Duration;
+use squall_fuzzer::study::WatchedElection;
 
 /// What kind of number a quantity is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Kind {
+pub(crate) enum Kind {
     /// A time, in nanoseconds.
     Time,
     /// A whole number.
@@ -30,40 +33,90 @@ impl Kind {
 }
 
 /// Something that a trial may show.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Quantity {
-    /// Its name.
-    pub name: &'static str,
+#[derive(Clone, Copy, Debug, Serialize)]
+pub(super) struct Quantity {
+    /// Its name, which identifies it.
+    pub(super) name: &'static str,
     /// What kind of number it is.
-    pub kind: Kind,
+    pub(super) kind: Kind,
     /// Its definition.
-    pub meaning: &'static str,
+    pub(super) meaning: &'static str,
+    #[serde(skip)]
+    source: Source,
 }
 
-const fn quantity(name: &'static str, kind: Kind, meaning: &'static str) -> Quantity {
-    Quantity { name, kind, meaning }
+/// Where a trial has the value of a quantity.
+#[derive(Clone, Copy, Debug)]
+enum Source {
+    Time(fn(&WatchedElection) -> Option<Duration>),
+    Count(fn(&WatchedElection) -> Option<u64>),
+    YesNo(fn(&WatchedElection) -> Option<bool>),
+    Metric(Metric),
+}
+
+impl Quantity {
+    /// Its value in a trial; none if the trial did not show it.
+    pub(super) fn value(self, trial: &Trial) -> Option<u64> {
+        let election = trial.watched_election.as_deref();
+        match self.source {
+            Source::Time(read) => read(election?).map(Duration::nanos),
+            Source::Count(read) => read(election?),
+            Source::YesNo(read) => read(election?).map(u64::from),
+            // A study stores whole operations per second.
+            Source::Metric(metric) if metric.unit == Unit::Rate => {
+                trial.service.map(|_| ((metric.value)(trial).unwrap_or(0) + PER_RATE / 2) / PER_RATE)
+            }
+            // A missing value would count as an unfinished one.
+            Source::Metric(metric) if metric == metric::COLD_START => (metric.value)(trial).or(Some(0)),
+            Source::Metric(metric) => (metric.value)(trial),
+        }
+    }
+}
+
+/// One operation per second, in the unit of the metrics for rates.
+pub(super) const PER_RATE: u64 = 1_000;
+
+const fn quantity(name: &'static str, source: Source, meaning: &'static str) -> Quantity {
+    let kind = match source {
+        Source::Time(_) | Source::Metric(Metric { unit: Unit::Time, .. }) => Kind::Time,
+        Source::Metric(Metric { unit: Unit::Share, .. }) => Kind::Share,
+        Source::Count(_) | Source::Metric(_) => Kind::Count,
+        Source::YesNo(_) => Kind::YesNo,
+    };
+    Quantity { name, kind, meaning, source }
 }
 
 const fn of_metric(metric: Metric, meaning: &'static str) -> Quantity {
-    let kind = match metric.unit {
-        Unit::Time => Kind::Time,
-        Unit::Share => Kind::Share,
-        Unit::Count | Unit::Rate => Kind::Count,
-    };
-    quantity(metric.name, kind, meaning)
+    quantity(metric.name, Source::Metric(metric), meaning)
 }
+
+const TOTAL_TIME: Source = Source::Time(|election| election.total);
+const DETECT: Source = Source::Time(|election| election.detect);
+const ELECT: Source = Source::Time(|election| election.elect);
 
 /// The name of the whole time of an election, which is its first quantity.
 pub(super) const TOTAL: &str = "total";
 
-const TERMS: Quantity =
-    quantity("terms", Kind::Count, "number of terms with an election, including the new leader's term");
-pub(super) const SPLIT_VOTES: Quantity =
-    quantity("split votes", Kind::Count, "number of terms with several candidates and no winner");
-pub(super) const FIRST_SPLIT: Quantity =
-    quantity("first term split", Kind::YesNo, "whether the first term had several candidates and no winner");
-const LONE_LOSERS: Quantity =
-    quantity("lone losers", Kind::Count, "number of terms whose only candidate lost");
+const TERMS: Quantity = quantity(
+    "terms",
+    Source::Count(|election| election.terms),
+    "number of terms with an election, including the new leader's term",
+);
+pub(super) const SPLIT_VOTES: Quantity = quantity(
+    "split votes",
+    Source::Count(|election| election.split_votes),
+    "number of terms with several candidates and no winner",
+);
+pub(super) const FIRST_SPLIT: Quantity = quantity(
+    "first term split",
+    Source::YesNo(|election| election.first_term_split),
+    "whether the first term had several candidates and no winner",
+);
+const LONE_LOSERS: Quantity = quantity(
+    "lone losers",
+    Source::Count(|election| election.lone_losers),
+    "number of terms whose only candidate lost",
+);
 
 /// The name of the quantity that says whether a trial had an election. The quantities before it describe
 /// that election, so a trial without one has no values for them, and yet is not unfinished.
@@ -71,9 +124,9 @@ pub(crate) const FAILOVER: &str = "failover";
 
 /// Quantities of the first leader's election.
 const FIRST_LEADER: &[Quantity] = &[
-    quantity(TOTAL, Kind::Time, "from the beginning of the run until a node became leader"),
-    quantity("detect", Kind::Time, "from the beginning of the run until a node asked for votes"),
-    quantity("elect", Kind::Time, "from the first request for votes until a node became leader"),
+    quantity(TOTAL, TOTAL_TIME, "from the beginning of the run until a node became leader"),
+    quantity("detect", DETECT, "from the beginning of the run until a node asked for votes"),
+    quantity("elect", ELECT, "from the first request for votes until a node became leader"),
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,
@@ -84,19 +137,23 @@ const FIRST_LEADER: &[Quantity] = &[
 const STABLE_LEADER: &[Quantity] = &[
     quantity(
         TOTAL,
-        Kind::Time,
+        TOTAL_TIME,
         "from the beginning of the run until the election of a leader that stayed in office",
     ),
-    quantity("detect", Kind::Time, "from the beginning of the run until a node asked for votes"),
+    quantity("detect", DETECT, "from the beginning of the run until a node asked for votes"),
     quantity(
         "elect",
-        Kind::Time,
+        ELECT,
         "from the first request for votes until the election of a leader that stayed in office",
     ),
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,
-    quantity("deposed", Kind::Count, "number of earlier leaders that did not stay in office"),
+    quantity(
+        "deposed",
+        Source::Count(|election| election.deposed),
+        "number of earlier leaders that did not stay in office",
+    ),
     LONE_LOSERS,
 ];
 
@@ -104,14 +161,14 @@ const STABLE_LEADER: &[Quantity] = &[
 const ELECTION: &[Quantity] = &[
     quantity(
         TOTAL,
-        Kind::Time,
+        TOTAL_TIME,
         "from the loss of the leader until every reachable node had heard from a new one",
     ),
-    quantity("detect", Kind::Time, "from the loss of the leader until a node asked for votes"),
-    quantity("elect", Kind::Time, "from the first request for votes until a node became leader"),
+    quantity("detect", DETECT, "from the loss of the leader until a node asked for votes"),
+    quantity("elect", ELECT, "from the first request for votes until a node became leader"),
     quantity(
         "announce",
-        Kind::Time,
+        Source::Time(|election| election.announce),
         "from the election until every reachable node had heard from the new leader",
     ),
     TERMS,
@@ -120,11 +177,19 @@ const ELECTION: &[Quantity] = &[
     LONE_LOSERS,
     quantity(
         "established",
-        Kind::Time,
+        Source::Time(|election| election.established),
         "from the loss of the leader until the election of one that lasted until it was announced",
     ),
-    quantity(FAILOVER, Kind::YesNo, "whether the cluster needed a new leader after the fault"),
-    quantity("interruptions", Kind::Count, "how often the old leader was missing and then resumed its term"),
+    quantity(
+        FAILOVER,
+        Source::YesNo(|election| election.is_failover),
+        "whether the cluster needed a new leader after the fault",
+    ),
+    quantity(
+        "interruptions",
+        Source::Count(|election| election.interruptions),
+        "how often the old leader was missing and then resumed its term",
+    ),
 ];
 
 /// Quantities of availability.
@@ -151,7 +216,7 @@ const AVAILABILITY: &[Quantity] = &[
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.
-pub const fn quantities(measure: Measure) -> &'static [Quantity] {
+pub(super) const fn quantities(measure: Measure) -> &'static [Quantity] {
     match measure {
         Measure::FirstLeader => FIRST_LEADER,
         Measure::StableLeader => STABLE_LEADER,

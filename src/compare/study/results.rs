@@ -9,19 +9,18 @@
 //! samples.
 
 use super::quantity::{FAILOVER, Kind, Quantity, TOTAL, quantities};
-use super::samples::Samples;
+use super::samples::{Flaw, Samples};
 use crate::experiment::ranking::{Checked, Setup};
 use serde::{Serialize, Serializer};
 use squall_core::plan::{Cell, Implementation, Measure, Study};
 use squall_core::statistics::{
     FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95, has_percentile, mean, nearest_rank,
 };
-use squall_fuzzer::study::Flaw;
 use squall_judges::report::{RunVerdict, parameters};
 use std::collections::BTreeMap;
 
 /// The percentiles in reports, in tenths of a percent.
-pub const PERCENTILES: [(&str, u64); 5] =
+pub(super) const PERCENTILES: [(&str, u64); 5] =
     [("p10", 100), ("p50", 500), ("p90", 900), ("p99", 990), ("p99.9", 999)];
 
 /// Number of steps of a curve in its body, and in each decade of its tail.
@@ -31,51 +30,51 @@ const STEPS: (usize, usize) = (100, 30);
 const EACH: (u64, u64) = (300_000, 20);
 
 /// The results of a study.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Results {
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Results {
     /// Its name.
-    pub name: String,
+    pub(crate) name: String,
     /// Its description.
-    pub about: String,
+    pub(crate) about: String,
     /// The first seed, as text since it may be large.
-    pub first_seed: String,
+    pub(crate) first_seed: String,
     /// Number of trials for each cell.
-    pub trials: u64,
+    pub(crate) trials: u64,
     /// The scenario's implementation; in JSON it is among the parameters.
     #[serde(skip)]
-    pub implementation: Implementation,
+    pub(crate) implementation: Implementation,
     /// The names of the axes.
-    pub axes: Vec<String>,
+    pub(crate) axes: Vec<String>,
     /// The scenario's parameters; cells differ from them by their values.
     #[serde(serialize_with = "as_map")]
-    pub parameters: Vec<(&'static str, String)>,
+    pub(crate) parameters: Vec<(&'static str, String)>,
     /// The scenario's text; empty until it is set.
-    pub scenario: String,
+    pub(crate) scenario: String,
     /// Number of cells in the grid.
-    pub planned: u64,
+    pub(crate) planned: u64,
     /// The finished cells, in the order of the grid.
-    pub cells: Vec<CellResult>,
+    pub(crate) cells: Vec<CellResult>,
 }
 
 /// The results of a cell.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct CellResult {
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct CellResult {
     /// The name of its value on each axis.
-    pub values: Vec<String>,
+    pub(super) values: Vec<String>,
     /// Number of trials.
-    pub trials: u64,
+    pub(crate) trials: u64,
     /// Number of trials that ended before everything was measured.
-    pub unfinished: u64,
+    pub(super) unfinished: u64,
     /// Number of trials in which the software under test panicked before that.
-    pub panicked: u64,
+    pub(super) panicked: u64,
     /// Number of trials that broke a safety rule before they ended, even one that the scenario waives; none
     /// if that was not checked.
-    pub unsafe_trials: Option<u64>,
+    pub(super) unsafe_trials: Option<u64>,
     /// The figures of each quantity.
-    pub figures: Vec<Figures>,
+    pub(super) figures: Vec<Figures>,
     /// The values of the first trials, for each quantity, as many as fit into a report.
     #[serde(skip)]
-    pub each: Vec<Vec<Option<u64>>>,
+    pub(super) each: Vec<Vec<Option<u64>>>,
     /// The flaws, by the number of their trial.
     #[serde(skip)]
     pub(super) flaws: BTreeMap<u64, Flaw>,
@@ -86,43 +85,43 @@ pub struct CellResult {
 }
 
 /// The figures of a quantity.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Figures {
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Figures {
     /// The quantity.
     #[serde(flatten)]
-    pub quantity: Quantity,
+    pub(super) quantity: Quantity,
     /// Number of trials that showed it.
-    pub count: u64,
+    pub(super) count: u64,
     /// Their mean; for yes or no the share of yes. None for times and counts if some trials did not show it:
     /// those that did are the short ones.
-    pub mean: Option<f64>,
+    pub(super) mean: Option<f64>,
     /// Lower bound of the mean total time if some trials are unfinished: these count as the longest finished
     /// one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub mean_at_least: Option<f64>,
+    pub(super) mean_at_least: Option<f64>,
     /// Lower end of the mean's 95 % confidence interval.
-    pub low: Option<f64>,
+    pub(super) low: Option<f64>,
     /// Its upper end.
-    pub high: Option<f64>,
+    pub(super) high: Option<f64>,
     /// Why there is no interval.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub no_interval: Option<Missing>,
+    pub(super) no_interval: Option<Missing>,
     /// [`PERCENTILES`] by nearest rank. Trials that did not show the quantity count as greater than all
     /// others; a percentile that falls on one is none, as is one beyond which there is no trial. Empty for
     /// yes or no.
-    pub percentiles: Vec<Option<u64>>,
+    pub(super) percentiles: Vec<Option<u64>>,
     /// Lower end of the median's 95 % confidence interval; none for yes or no.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub p50_low: Option<f64>,
+    pub(super) p50_low: Option<f64>,
     /// Its upper end; none if that falls on a trial that did not show the quantity.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub p50_high: Option<f64>,
+    pub(super) p50_high: Option<f64>,
     /// The greatest value; none if some trial did not show the quantity.
-    pub max: Option<u64>,
+    pub(super) max: Option<u64>,
     /// The distribution of a time, for charts: times in order, each with the number of trials that took
     /// longer. The last one leaves those that did not show it.
     #[serde(skip)]
-    pub steps: Vec<(u64, u64)>,
+    pub(super) steps: Vec<(u64, u64)>,
 }
 
 fn as_map<S: Serializer>(pairs: &[(&'static str, String)], to: S) -> Result<S::Ok, S::Error> {
@@ -131,7 +130,7 @@ fn as_map<S: Serializer>(pairs: &[(&'static str, String)], to: S) -> Result<S::O
 
 impl Results {
     /// The results of these cells with their samples, in the order of the grid.
-    pub fn new<'a>(study: &Study, cells: impl IntoIterator<Item = (&'a Cell, &'a Samples)>) -> Self {
+    pub(crate) fn new<'a>(study: &Study, cells: impl IntoIterator<Item = (&'a Cell, &'a Samples)>) -> Self {
         let (values, least) = EACH;
         let columns = study.cells.first().map_or(0, |cell| quantities(cell.measure).len());
         let all = (study.cells.len() * columns).max(1) as u64;
@@ -151,12 +150,12 @@ impl Results {
     }
 
     /// Number of seeds whose single values are in the report.
-    pub fn told(&self) -> usize {
+    pub(super) fn told(&self) -> usize {
         self.cells.first().and_then(|cell| cell.each.first()).map_or(0, Vec::len)
     }
 
     /// Whether every cell is finished.
-    pub fn are_complete(&self) -> bool {
+    pub(crate) fn are_complete(&self) -> bool {
         self.cells.len() as u64 == self.planned
     }
 
@@ -167,7 +166,7 @@ impl Results {
     }
 
     /// Whether any trial is unfinished.
-    pub fn some_are_unfinished(&self) -> bool {
+    pub(super) fn some_are_unfinished(&self) -> bool {
         self.cells.iter().any(|cell| cell.unfinished > 0)
     }
 
@@ -177,7 +176,7 @@ impl Results {
     }
 
     /// The quantities with their places; none while no cell is finished.
-    pub fn quantities(&self) -> impl Iterator<Item = (usize, Quantity)> {
+    pub(super) fn quantities(&self) -> impl Iterator<Item = (usize, Quantity)> {
         let first = self.cells.first().map(|cell| cell.figures.as_slice()).unwrap_or_default();
         first.iter().map(|figures| figures.quantity).enumerate()
     }
@@ -232,14 +231,14 @@ impl CellResult {
     }
 
     /// The figures of the quantity with this name.
-    pub fn figures(&self, name: &str) -> Option<&Figures> {
+    pub(super) fn figures(&self, name: &str) -> Option<&Figures> {
         self.figures.iter().find(|figures| figures.quantity.name == name)
     }
 }
 
 impl Figures {
     /// The figures of a quantity over these trials.
-    pub fn new(quantity: Quantity, column: &[Option<u64>]) -> Self {
+    pub(crate) fn new(quantity: Quantity, column: &[Option<u64>]) -> Self {
         let mut known: Vec<u64> = column.iter().flatten().copied().collect();
         let count = known.len() as u64;
         let is_cut = [Kind::Time, Kind::Count].contains(&quantity.kind) && known.len() < column.len();
@@ -282,7 +281,7 @@ impl Figures {
     }
 
     /// Number of trials with yes.
-    pub fn hits(&self) -> u64 {
+    pub(super) fn hits(&self) -> u64 {
         self.mean.map_or(0, |mean| (mean * self.count as f64).round() as u64)
     }
 }
@@ -316,7 +315,8 @@ mod tests {
     use super::*;
 
     fn figures(kind: Kind, column: &[Option<u64>]) -> Figures {
-        Figures::new(Quantity { name: TOTAL, kind, meaning: "" }, column)
+        let first_of_kind = quantities(Measure::FirstLeader).iter().find(|quantity| quantity.kind == kind);
+        Figures::new(*first_of_kind.expect("a quantity"), column)
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Gives a study the summary of `run --vary`, by reading its quantities as metrics.
 
-use super::quantity::{FAILOVER, FIRST_SPLIT, SPLIT_VOTES, TOTAL};
+use super::quantity::{FAILOVER, FIRST_SPLIT, PER_RATE, SPLIT_VOTES, TOTAL};
 use super::results::{CellResult, Results};
+use super::samples::Flaw;
 use crate::experiment::Metric;
 use crate::experiment::metric::{
     self, FAILED_RUNS, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, UNSAFE_RUNS, Unit, WHOLE,
@@ -9,7 +10,6 @@ use crate::experiment::metric::{
 use crate::experiment::ranking::{Checked, Combination, Sweep};
 use crate::render::batch::sweep::SweepReport;
 use crate::render::page::{Block, NO_KINDS, blocks};
-use squall_fuzzer::study::Flaw;
 use squall_judges::report::RunVerdict;
 
 /// The table on a page has this many rows.
@@ -64,7 +64,7 @@ fn of_safety(cell: &CellResult) -> [Column; 2] {
 fn of_whole_runs(cell: &CellResult) -> Vec<Column> {
     let named = cell.figures.iter().zip(&cell.each).filter_map(|(figures, values)| {
         let metric = Metric::named(figures.quantity.name)?;
-        let scale = if metric.unit == Unit::Rate { 1_000 } else { 1 };
+        let scale = if metric.unit == Unit::Rate { PER_RATE } else { 1 };
         Some((metric, values.iter().map(|value| Some(value.as_ref()? * scale)).collect()))
     });
     named.collect()

@@ -3,11 +3,11 @@
 use super::document::{head, row};
 use super::quantity::Quantity;
 use super::results::{CellResult, Results};
+use super::samples::Flaw;
 use super::summary::summary;
 use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
 use crate::render::text::Form;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
-use squall_fuzzer::study::Flaw;
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::with_other;
@@ -17,7 +17,7 @@ use std::cmp::Reverse;
 const FLAWED_CELLS: usize = 2;
 
 /// The results as text.
-pub fn render(results: &Results, form: &Form<'_>) -> String {
+pub(crate) fn render(results: &Results, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.heading(&results.name, &size(results));
     if !results.about.is_empty() {

@@ -1,13 +1,14 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
-use super::{Samples, key, key_with};
+use super::samples::{Samples, key, key_with};
+use crate::experiment::Trial;
 use crate::system::files::{create_folder, write_file};
 use crate::system::{build, files};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Measure, Study};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::{Progress, judged_trial, watched_trial};
-use squall_fuzzer::study::{Flaw, Trial};
+use squall_fuzzer::study::Measured;
 use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
@@ -194,7 +195,7 @@ impl<'a> Work<'a> {
 
         let mut failure = None;
         files::in_order_until_interrupted(threads, pieces.count, work, |piece, made| {
-            match made.and_then(|trials| self.take(pieces.at(piece).0, trials)) {
+            match made.and_then(|trials| self.take(pieces.at(piece).0, &trials)) {
                 Ok(count) => progress.iter().for_each(|progress| progress.steps(count)),
                 Err(error) => failure = Some(error),
             }
@@ -204,10 +205,10 @@ impl<'a> Work<'a> {
     }
 
     /// Adds trials to a cell and returns their number.
-    fn take(&mut self, place: usize, trials: Vec<(Trial, Option<Flaw>)>) -> anyhow::Result<u64> {
+    fn take(&mut self, place: usize, trials: &[Trial]) -> anyhow::Result<u64> {
         let pending = &mut self.cells[place];
         let count = trials.len() as u64;
-        trials.into_iter().for_each(|(trial, flaw)| pending.samples.add_judged(trial, flaw));
+        trials.iter().for_each(|trial| pending.samples.add(pending.cell, trial));
         if pending.is_finished(self.study) {
             write_file(&file(&self.folder, pending.samples.key()), &pending.samples.written())?;
             // The new file has all its trials. It does no harm if the old one can't be removed.
@@ -234,8 +235,9 @@ fn shared_threshold(study: &Study, threads: usize) -> Option<Duration> {
 
     // A panic is reported when the trial is made again.
     let own_threshold = |place: u64| {
-        let (watch, end) = watched_trial(cells[place as usize], study.first_seed).ok()?;
-        watch.own_threshold(end)
+        let run = watched_trial(cells[place as usize], study.first_seed).ok()?;
+        let Measured::Availability(metrics) = run.measured else { return None };
+        Some(metrics.account(run.end.time).own_threshold())
     };
     let mut lowest = None;
     files::in_order_until_interrupted(threads, cells.len() as u64, own_threshold, |_, own| {
@@ -262,12 +264,13 @@ fn some_trials(
     cell: &Cell,
     trials: Range<u64>,
     late_after: Option<Duration>,
-) -> anyhow::Result<Vec<(Trial, Option<Flaw>)>> {
+) -> anyhow::Result<Vec<Trial>> {
     let values = cell.values.join(", ");
     let of_cell = if values.is_empty() { String::new() } else { format!(" of the cell {values}") };
     let run = |seed| {
-        judged_trial(cell, seed, late_after)
-            .map_err(|why| anyhow!("the run with seed {seed}{of_cell} panicked: {why}"))
+        let run = judged_trial(cell, seed)
+            .map_err(|why| anyhow!("the run with seed {seed}{of_cell} panicked: {why}"))?;
+        Ok(Trial::of_watched(&cell.plan, &run, late_after))
     };
     trials.map(|number| run(study.first_seed + number)).collect()
 }

@@ -6,10 +6,11 @@ use crate::common::{plan, records, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use crate::judges::twin::elections::Trace;
 use serde_json::Value;
-use squall_core::plan::{Cell, Measure};
+use squall_core::plan::{Cell, Measure, Plan};
 use squall_core::rng::{Stream, below};
 use squall_core::time::Time;
-use squall_fuzzer::runner::{extended_report, trial};
+use squall_fuzzer::runner::{extended_report, watched_trial};
+use squall_fuzzer::study::{Measured, WatchedElection};
 use std::collections::BTreeMap;
 
 /// `{}` stands for the length of a fault.
@@ -66,6 +67,20 @@ fn draw(stream: &mut Stream, seed: u64, more: &str) -> String {
     )
 }
 
+/// The election that a study measures in a run.
+fn watched(plan: &Plan, measure: Measure, seed: u64) -> WatchedElection {
+    let run =
+        watched_trial(&Cell { values: Vec::new(), plan: plan.clone(), measure }, seed).expect("no panic");
+    let Measured::Election(election) = run.measured else { panic!("{measure:?} measures no election") };
+    election
+}
+
+/// The figures of it that a report has too.
+fn figures_of(election: WatchedElection) -> [Option<u64>; 5] {
+    let [detect, elect] = [election.detect, election.elect].map(|time| time.map(|time| time.nanos()));
+    [detect, elect, election.terms, election.split_votes, election.lone_losers]
+}
+
 #[test]
 fn a_naive_twin_agrees_with_run_and_study() {
     let mut seen: BTreeMap<String, u64> = BTreeMap::new();
@@ -86,15 +101,13 @@ fn a_naive_twin_agrees_with_run_and_study() {
         let lengths = periods.chain([&twin["cold_start"]]).filter_map(|period| period["length_ns"].as_u64());
         assert_eq!(run["liveness"]["leaderless_ns"], lengths.sum::<u64>(), "{text}");
 
-        let study = |measure| {
-            trial(&Cell { values: Vec::new(), plan: plan.clone(), measure }, seed).expect("no panic").values
-        };
+        let study = |measure| watched(&plan, measure, seed);
         let figures = |election: &Value| {
             ["detect_ns", "elect_ns", "rounds", "split_votes", "lone_losers"]
                 .map(|key| election[key].as_u64())
         };
         let first = study(Measure::FirstLeader);
-        assert_eq!([1, 2, 3, 4, 6].map(|place| first[place]), figures(&twin["cold_start"]), "{text}");
+        assert_eq!(figures_of(first), figures(&twin["cold_start"]), "{text}");
 
         let failovers = twin["failovers"].as_array().expect("a list");
         let nanos = |value: &Value| value.as_u64().expect("a time");
@@ -102,15 +115,15 @@ fn a_naive_twin_agrees_with_run_and_study() {
             |period: &&Value| nanos(&period["from_ns"]) + nanos(&period["length_ns"]) > 3_000_000_000;
         let after = study(Measure::Election { after: 0 });
         match failovers.iter().find(ends_after_fault) {
-            None => assert_eq!((after[0], after[9]), (None, Some(0)), "{text}"),
+            None => assert_eq!((after.total, after.is_failover), (None, Some(false)), "{text}"),
             // The trial ends once the leader has outlasted its fault.
-            Some(failover) if after[9] == Some(0) => {
+            Some(failover) if after.is_failover == Some(false) => {
                 let resumed = twin["interruptions"].as_array().expect("a list").iter().find(ends_after_fault);
                 assert!(nanos(&resumed.expect(&text)["from_ns"]) < nanos(&failover["from_ns"]), "{text}");
             }
-            Some(failover) if failover["unfinished"] == true => assert_eq!(after[0], None, "{text}"),
+            Some(failover) if failover["unfinished"] == true => assert_eq!(after.total, None, "{text}"),
             Some(failover) => {
-                assert_eq!([1, 2, 4, 5, 7].map(|place| after[place]), figures(failover), "{text}")
+                assert_eq!(figures_of(after), figures(failover), "{text}")
             }
         }
 
@@ -156,7 +169,6 @@ fn a_study_counts_the_failover_of_a_leader_that_was_heard_again_but_not_followed
         network: (default: (latency: ("8ms", "12ms"))),
         faults: [(at: "3s", for: "200ms", do: Partition(isolate: Leader)),
             (at: "3100ms", for: "2s", do: Corrupt(links: Leader, rate: 0.9, kind: BitFlip(1, 2)))])"#;
-    let cell =
-        Cell { values: Vec::new(), plan: crate::common::plan(text), measure: Measure::Election { after: 0 } };
-    assert_eq!(trial(&cell, 8_810_014).expect("no panic").values[9], Some(1));
+    let election = watched(&plan(text), Measure::Election { after: 0 }, 8_810_014);
+    assert_eq!(election.is_failover, Some(true));
 }

@@ -97,7 +97,7 @@ fn a_panic_is_a_verdict() {
     assert_eq!(report.reason(), Some(format!("{} at 242ms", violation.message)));
     // A study gives no verdict; it only counts.
     let cell = Cell { values: Vec::new(), plan, measure: Measure::FirstLeader };
-    let panicked = |cell: &Cell| runner::trial(cell, 1).expect("no bug of ours").panicked;
+    let panicked = |cell: &Cell| runner::watched_trial(cell, 1).expect("no bug of ours").panicked;
     assert!(panicked(&cell) && !panicked(&Cell { plan: shipped("cold-start"), ..cell }));
 }
 

@@ -175,6 +175,11 @@ impl Judges {
         &self.metrics
     }
 
+    /// The same, without the other judges.
+    pub fn into_metrics(self) -> Metrics {
+        self.metrics
+    }
+
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
     pub fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
         self.expected_by(&self.metrics.account(end), checks)

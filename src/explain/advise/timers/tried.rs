@@ -3,11 +3,10 @@
 //! A setting has two costs. Trials with a crash of the leader show its *time* without a leader. Quiet trials,
 //! which have no faults, show its *needless* leader changes.
 
-use crate::experiment::{ERROR, Pairs};
+use crate::experiment::{ERROR, Pairs, Trial};
 use crate::explain::remedy::Setting;
-use crate::explain::remedy::timers::calm_trials::{failover_time, leader_changes};
+use crate::explain::remedy::timers::calm_trials::failover_time;
 use squall_core::statistics::mean;
-use squall_fuzzer::study::Trial;
 
 /// The results of a setting's trials, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,7 +28,7 @@ impl Tried {
     }
 
     /// Adds a trial with a crash and one without faults.
-    pub fn add(&mut self, crash: &Trial, quiet: &Trial) {
+    pub(crate) fn add(&mut self, crash: &Trial, quiet: &Trial) {
         self.add_crash(crash);
         self.add_quiet(quiet);
     }
@@ -39,7 +38,7 @@ impl Tried {
     }
 
     pub(super) fn add_quiet(&mut self, trial: &Trial) {
-        self.needless.push(leader_changes(trial));
+        self.needless.push(trial.leader_changes);
     }
 
     /// Number of trials with a crash. A setting that is beaten may have fewer without faults.

@@ -5,10 +5,10 @@
 //! a [`Trial`] holds the measured values.
 
 use super::setting::Setting;
+use crate::experiment::Trial;
 use squall_core::plan::{Action, Cell, End, Fault, Measure, Milestone, Plan, Start, Target};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{Options, cost_of_run, watch};
-use squall_fuzzer::study::{Trial, Watch};
+use squall_fuzzer::runner::{cost_of_run, watched_trial};
 use squall_judges::report::Counters;
 
 /// A trial waits for a new leader for as long as this many rounds of an election take with the longest
@@ -21,16 +21,6 @@ const LONGEST_WAIT: Duration = Duration::from_secs(600);
 /// Maximum length of a trial without faults. More seeds show as much as longer trials, and the user chooses
 /// their number.
 const LONGEST_QUIET: Duration = Duration::from_secs(10);
-
-/// Among the values of a [`Measure::Election`]: the time until a leader was elected that all nodes then heard
-/// from. Timers that are too short elect quickly, but depose their leaders as quickly.
-const ESTABLISHED: usize = 8;
-
-/// Among the values of a [`Measure::Election`]: the number of terms that had candidates.
-const TERMS: usize = 4;
-
-/// Among the values of a [`Measure::Availability`]: the number of leader changes.
-const LEADER_CHANGES: usize = 3;
 
 /// The plan with these timers, and without faults and expectations.
 pub(crate) fn calm(plan: &Plan, setting: Setting) -> Plan {
@@ -92,27 +82,19 @@ pub(crate) fn quiet_time(plan: &Plan) -> Duration {
     plan.duration.min(LONGEST_QUIET)
 }
 
-/// The nanoseconds from the crash to the next leader in a [`crash`] trial; `None` if no leader came.
+/// The nanoseconds from the crash to the next leader in a [`crash`] trial; `None` if no leader came. Timers that
+/// are too short elect quickly but depose as quickly, so only a leader counts that all nodes then heard from.
 pub(crate) fn failover_time(trial: &Trial) -> Option<u64> {
-    value(trial, ESTABLISHED)
+    trial.watched_election.as_ref()?.established.map(Duration::nanos)
 }
 
 /// Whether an election followed the fault of a trial that was made by [`crash`].
 pub(crate) fn had_election(trial: &Trial) -> bool {
-    value(trial, TERMS).is_some_and(|terms| terms > 0)
-}
-
-/// The number of leader changes in a [`quiet`] trial.
-pub(crate) fn leader_changes(trial: &Trial) -> u64 {
-    value(trial, LEADER_CHANGES).unwrap_or(0)
-}
-
-fn value(trial: &Trial, index: usize) -> Option<u64> {
-    trial.values.get(index).copied().flatten()
+    trial.watched_election.as_ref().is_some_and(|election| election.terms > Some(0))
 }
 
 /// The cost of a trial, which is run to find that out. One that panics costs nothing: the search ends there.
 pub(crate) fn cost_of_trial(cell: &Cell, seed: u64) -> u64 {
-    let end = watch(&cell.plan, seed, &mut Watch::new(&cell.plan, cell.measure), &Options::default());
-    end.map_or(0, |end| cost_of_run(&cell.plan, &Counters { records: end.records, ..Counters::default() }))
+    let Ok(run) = watched_trial(cell, seed) else { return 0 };
+    cost_of_run(&cell.plan, &Counters { records: run.end.records, ..Counters::default() })
 }

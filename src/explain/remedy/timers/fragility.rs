@@ -248,8 +248,13 @@ mod tests {
         // The members hear one heartbeat, and answer the next.
         let latest_end = start + length + plan.cluster.raft.heartbeat.saturating_mul(3);
         for seed in 0..10 {
-            let (watch, end) = squall_fuzzer::runner::watched_trial(&cell, seed).expect("no panic");
-            assert!(!had_election(&watch.trial(end)), "seed {seed}");
+            let run = squall_fuzzer::runner::watched_trial(&cell, seed).expect("no panic");
+            assert!(
+                !had_election(&crate::experiment::Trial::of_watched(&cell.plan, &run, None)),
+                "seed {seed}"
+            );
+
+            let end = run.end.time;
             assert!((start + length..latest_end).contains(&end), "seed {seed} ends at {end}");
         }
     }

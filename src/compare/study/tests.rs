@@ -4,24 +4,30 @@
 //! number of terms are approximations. The seeds are fixed, so nothing here passes or fails by luck.
 //! `reports/results/thesis.md` has the whole tables.
 
-use crate::common;
-use common::{path, some_of};
-use squall::internal::study::{CellResult, Results, Samples, csv, json, key, markdown, quantities};
+use super::quantity::quantities;
+use super::results::CellResult;
+use super::samples::{Samples, key};
+use super::{Results, csv, json, markdown};
+use crate::experiment::run_trial;
 use squall_core::plan::{Cell, Measure, Study};
 use squall_core::statistics::{Interval, Z_9999};
-use squall_fuzzer::runner::trial;
-use squall_judges::report::{Judges, RunVerdict};
-use squall_language::scenario::{Warning, read_profile, read_study};
+use squall_language::scenario::{Warning, read_study};
+use std::fs;
+use std::path::{Path, PathBuf};
 
 /// The width of the range of timeouts in the studies by formula, in nanoseconds.
 const WIDTH: f64 = 300e6;
 
+/// A path in the repository.
+fn path(relative: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(relative)
+}
+
 /// A shipped study.
 fn study(name: &str) -> Study {
     let file = path(&format!("scenarios/studies/{name}.ron"));
-    let text = std::fs::read_to_string(&file).expect("a study");
-    let fetch =
-        |path: &str| std::fs::read_to_string(file.with_file_name(path)).map_err(|error| error.to_string());
+    let text = fs::read_to_string(&file).expect("a study");
+    let fetch = |path: &str| fs::read_to_string(file.with_file_name(path)).map_err(|error| error.to_string());
     match read_study(&text, &fetch) {
         Ok((study, warnings)) => {
             // Some cells trigger a warning on purpose.
@@ -38,7 +44,7 @@ fn study(name: &str) -> Study {
 
 fn samples(cell: &Cell, trials: u64) -> Samples {
     let mut samples = Samples::new(String::new(), cell);
-    (0..trials).for_each(|seed| samples.add(trial(cell, seed).expect("no panic")));
+    (0..trials).for_each(|seed| samples.add(cell, &run_trial(cell, seed).expect("no panic")));
     samples
 }
 
@@ -80,7 +86,7 @@ fn near(what: &str, value: f64, wanted: f64, within: f64) {
 
 #[test]
 fn each_study_says_what_it_is() {
-    for file in std::fs::read_dir(path("scenarios/studies")).expect("a folder") {
+    for file in fs::read_dir(path("scenarios/studies")).expect("a folder") {
         let file = file.expect("an entry").path();
         let name = file.file_stem().expect("a name").to_string_lossy().into_owned();
         let study = study(&name);
@@ -232,27 +238,6 @@ fn the_range_of_timeouts_has_a_knee() {
     assert!(narrow > 5.0 * knee && wide > 1.15 * knee && wide < 1.6 * knee, "{narrow} {knee} {wide}");
 }
 
-/// Candidates that ask before their term is durable break no rule.
-#[test]
-fn eager_votes_are_safe() {
-    let text = std::fs::read_to_string(path("scenarios/profiles/default.ron")).expect("a profile");
-    let (profile, _) = read_profile(&text).expect("a profile");
-    let mut elections = 0;
-    for seed in some_of(0..150) {
-        let mut plan = squall_fuzzer::fuzz::draw(&profile, seed);
-        plan.cluster.raft.eager_votes = true;
-        let report = squall_fuzzer::runner::report(&plan);
-        assert!(
-            !matches!(report.verdict, RunVerdict::Safety | RunVerdict::Panicked),
-            "seed {seed}: {:?} {:?}",
-            report.verdict,
-            report.checks
-        );
-        elections += report.counters.elections;
-    }
-    assert!(elections > 2 * some_of(0..150).end, "{elections}");
-}
-
 /// Asking while the vote is being written saves a write, and nothing else.
 #[test]
 fn eager_candidates_ask_at_once() {
@@ -290,7 +275,7 @@ fn all_forms_show_the_same() {
     let csv = csv(&results);
     let line = csv.lines().find(|line| line.starts_with("equal,1 of 5,total,")).expect("a line for it");
     assert!(line.split(',').any(|field| field == p90.to_string()), "{line}: {p90}");
-    assert!(markdown(&results).contains("\n| equal | 1 of 5 | 50 | "), "{}", markdown(&results));
+    assert!(markdown(&results, None).contains("\n| equal | 1 of 5 | 50 | "), "{}", markdown(&results, None));
 }
 
 /// Stored results are reused only for the same cell.
@@ -301,7 +286,7 @@ fn kept_samples_are_known_again() {
     let (one, other) = (&study.cells[0], &study.cells[1]);
     let key_of = |cell: &Cell| key(&study, cell, &squall_language::scenario::write(&cell.plan));
     let mut kept = Samples::new(key_of(one), one);
-    (0..3).for_each(|seed| kept.add(trial(one, seed).expect("no panic")));
+    (0..3).for_each(|seed| kept.add(one, &run_trial(one, seed).expect("no panic")));
     let text = kept.written();
     assert_eq!(Samples::read(&text, &key_of(one), &study, one), Some(kept.clone()));
     assert_eq!(Samples::read(&text, &key_of(other), &study, other), None);
@@ -315,17 +300,26 @@ fn a_trial_agrees_with_the_report_of_its_run() {
     let study = study("timeout-range");
     let cell = study.cells.iter().find(|cell| cell.values == ["5 ms", "80 ms"]).expect("a cell");
     for seed in 0..20 {
-        let mut plan = cell.plan.clone();
-        plan.seed = seed;
-        let mut judges = Judges::new(&plan);
-        let options = squall_fuzzer::runner::Options::default();
-        let end = squall_fuzzer::runner::watch(&plan, seed, &mut judges, &options).expect("no panic");
-        let span = judges.metrics().elections(end.time).into_iter().nth(1).expect("the span after the crash");
+        let report = squall_fuzzer::runner::Run::new(&cell.plan).with_seed(seed).judge().report();
+        let span = report.elections.get(1).expect("the span after the crash");
         let [detect, elect, announce] =
             [span.detect, span.elect, span.announce].map(|it| it.expect("it ended").nanos());
-        let shown = trial(cell, seed).expect("no panic").values;
+        let shown = run_trial(cell, seed).expect("no panic");
+        let shown = Vec::from_iter(quantities(cell.measure).iter().map(|quantity| quantity.value(&shown)));
         assert_eq!(shown[0], Some(detect + elect + announce), "seed {seed}");
         assert_eq!(shown[1..4], [Some(detect), Some(elect), Some(announce)], "seed {seed}");
         assert_eq!(shown[4..6], [Some(span.terms), Some(span.split_votes)], "seed {seed}");
+    }
+}
+
+#[test]
+fn the_samples_of_all_releases_can_be_read() {
+    let releases = fs::read_dir(path("tests/released")).expect("a folder").flatten();
+    let cells = releases.flat_map(|release| fs::read_dir(release.path().join("study/cells"))).flatten();
+    let files = Vec::from_iter(cells.map(|file| file.expect("an entry").path()));
+
+    assert!(!files.is_empty());
+    for file in files {
+        assert!(Samples::parse(&fs::read_to_string(&file).expect("a file")).is_some(), "{}", file.display());
     }
 }
