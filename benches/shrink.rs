@@ -6,7 +6,7 @@ mod hunt;
 use hunt::{found, planted};
 use squall_core::replica::Bug;
 use squall_fuzzer::fuzz::{Shrink, draw};
-use squall_fuzzer::runner::{Options, attempts_like, fails, find};
+use squall_fuzzer::runner::{attempts_like, fails, find};
 use std::time::Instant;
 
 /// Number of hunts for each bug, from seeds that lie far apart.
@@ -28,8 +28,7 @@ fn main() {
             let script = find(&drawn).script;
             let failure = fails(&script).expect("a script fails like its run");
             let begun = now();
-            let options = Options::default();
-            let mut attempt = attempts_like(&script, &options);
+            let mut attempt = attempts_like(&script);
             let shrunk = Shrink::new(script.clone(), failure, &mut attempt, &mut |_| ())
                 .resolved_from(&drawn)
                 .within(Shrink::USUAL_EVENTS)

@@ -166,8 +166,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         };
         // The first smaller scenario may take long to find.
         kept(&failing.script);
-        let options = runner::Options::default();
-        let mut attempt = runner::attempts_like(&failing.script, &options);
+        let mut attempt = runner::attempts_like(&failing.script);
         let shrink = Shrink::new(failing.script.clone(), failing.failure.clone(), &mut attempt, &mut kept)
             .resolved_from(&plan)
             .until(&is_late);

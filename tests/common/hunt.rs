@@ -5,9 +5,10 @@ use squall::internal::Sample;
 use squall::internal::gallery::{Breaks, Exhibit, GALLERY};
 use squall_core::plan::{Plan, Profile};
 use squall_core::replica::Bug;
-use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner::{Options, in_order, judge};
+use squall_fuzzer::fuzz::{Strategy, draw};
+use squall_fuzzer::runner::{Hunt, Options, in_order, judge};
 use squall_judges::report::{Judges, Report};
+use squall_language::adapters::{SharedSoftware, hand_in};
 use squall_language::scenario::read_profile;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -71,6 +72,12 @@ pub fn profile(text: &str) -> Profile {
         }
         Err(errors) => panic!("{}", errors.render("profile", text, false)),
     }
+}
+
+/// A hunt in this software. Its copy of the profile is never freed.
+pub fn hunt_over(software: SharedSoftware, profile: &Profile, strategy: Strategy) -> Hunt<'static> {
+    let profile = Profile { implementation: hand_in(software), ..profile.clone() };
+    Hunt::new(Box::leak(Box::new(profile)), strategy)
 }
 
 pub fn report(plan: &Plan) -> Report {

@@ -11,6 +11,7 @@ use squall_core::trace::{Observer, Record};
 use squall_core::world::End;
 use squall_fuzzer::runner::{Options, judge, watch};
 use squall_judges::report::{Judges, Report};
+use squall_language::adapters::{SharedSoftware, hand_in};
 use std::path::{Path, PathBuf};
 
 /// The plan of a scenario text.
@@ -19,6 +20,13 @@ pub fn plan(text: &str) -> Plan {
         Ok((plan, _)) => plan,
         Err(errors) => panic!("{}", errors.render("test", text, false)),
     }
+}
+
+/// The plan with this software, whatever that lacks.
+pub fn with_software(plan: &Plan, software: SharedSoftware) -> Plan {
+    let mut plan = plan.clone();
+    plan.cluster.implementation = hand_in(software);
+    plan
 }
 
 /// A five-node cluster under load for three seconds; `faults` and `network` as in a scenario file.

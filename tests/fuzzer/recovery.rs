@@ -1,16 +1,17 @@
 //! Every Raft owes recovery: random runs catch deadlocks whatever the timers, and say so if they could not.
 
-use crate::hunt::{profile, shipped};
+use crate::hunt::{hunt_over, profile, shipped};
 use squall::testing::Storm;
 use squall_core::ids::{NodeId, Term};
-use squall_core::plan::{Core, Expectation, Plan, Profile};
+use squall_core::plan::{Core, Expectation, Plan};
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::*;
 use squall_core::rng::{Expansion, Rate};
 use squall_core::time::{Duration, LocalTime};
 use squall_fuzzer::fuzz::{Drawn, Failure, Strategy};
-use squall_fuzzer::runner::{self, Hunt, RandomRun, SharedSoftware};
+use squall_fuzzer::runner::{self, Hunt, RandomRun, Run};
 use squall_judges::report::{Report, RunVerdict};
+use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::{read, write};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -140,12 +141,6 @@ fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> Share
     Box::leak(Box::new(Variant { timers, pre_vote, deadlock }))
 }
 
-fn hunt(profile: &Profile, strategy: Strategy, software: SharedSoftware) -> Hunt<'_> {
-    let mut hunt = Hunt::new(profile, strategy);
-    hunt.software = Some(software);
-    hunt
-}
-
 fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
     let mut hunter = hunt.hunter();
     (0..seeds).map(|seed| hunter.run(seed)).find(|run| Failure::of(&run.report).is_some())
@@ -153,14 +148,13 @@ fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
 
 /// The report on a plan that was written as a scenario and read again.
 fn replayed(plan: &Plan, software: SharedSoftware) -> Report {
-    let (plan, _) = read(&write(plan)).expect("a scenario");
-    runner::find_with(&plan, &runner::Options { software: Some(software), ..Default::default() }).report
+    Run::over(software, &write(plan)).expect("a scenario").judge().report()
 }
 
 fn assert_caught(strategy: Strategy, timers: Timers, pre_vote: bool, deadlock: Deadlock) {
     let (profile, software) = (shipped("default"), software(timers, pre_vote, Some(deadlock)));
     let what = format!("{deadlock:?} with {timers:?}, pre-vote {pre_vote}");
-    let found = first_failure(hunt(&profile, strategy, software), 400);
+    let found = first_failure(hunt_over(software, &profile, strategy), 400);
     let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{what} is not caught"));
     assert_eq!(report.verdict, RunVerdict::Expectation, "{what}");
     let again = replayed(&plan, software);
@@ -170,8 +164,10 @@ fn assert_caught(strategy: Strategy, timers: Timers, pre_vote: bool, deadlock: D
 }
 
 fn assert_passes(timers: Timers, pre_vote: bool, seeds: u64) {
-    let failed =
-        first_failure(hunt(&shipped("default"), Strategy::Blind, software(timers, pre_vote, None)), seeds);
+    let failed = first_failure(
+        hunt_over(software(timers, pre_vote, None), &shipped("default"), Strategy::Blind),
+        seeds,
+    );
     assert_eq!(
         failed.map(|run| (run.plan.seed, run.report.reason())),
         None,
@@ -232,7 +228,7 @@ fn a_run_goes_on_until_it_has_recovered_and_no_longer() {
 fn faults_last_longer_for_longer_timeouts() {
     let profile = shipped("quick");
     let longest = |timers| {
-        let mut hunter = hunt(&profile, Strategy::Blind, software(timers, true, None)).hunter();
+        let mut hunter = hunt_over(software(timers, true, None), &profile, Strategy::Blind).hunter();
         (0..10).flat_map(|seed| hunter.plan(seed).storms).map(|storm| storm.length.max()).max()
     };
     assert!(longest(Timers::Drawn) <= Some(Duration::from_secs(2)));
@@ -263,8 +259,8 @@ impl Software for EmptyAppends {
 #[test]
 fn software_without_heartbeats_recovers_from_open_breakers() {
     let profile = shipped("breakers");
-    assert!(hunt(&profile, Strategy::Blind, &EmptyAppends).hunter().plan(0).cluster.breaker.is_some());
-    assert!(first_failure(hunt(&profile, Strategy::Blind, &EmptyAppends), 20).is_none());
+    assert!(hunt_over(&EmptyAppends, &profile, Strategy::Blind).hunter().plan(0).cluster.breaker.is_some());
+    assert!(first_failure(hunt_over(&EmptyAppends, &profile, Strategy::Blind), 20).is_none());
 }
 
 /// Its window holds one entry, and often stays full until the next heartbeat. So its leader commits too
@@ -288,7 +284,7 @@ fn the_user_names_the_bound() {
         matches!(owed[..], [Expectation::LeaderWithin { bound, .. }] if bound == Duration::from_millis(20))
     );
     let (profile, software) = (shipped("equal-timers"), software(Timers::Fixed(5_000), false, None));
-    assert!(first_failure(hunt(&profile, Strategy::Blind, software), 5).is_none());
+    assert!(first_failure(hunt_over(software, &profile, Strategy::Blind), 5).is_none());
     let text = SHORT_RUNS.replace("settle:", "recover_within: \"40s\", settle:");
     assert_eq!(squall_language::scenario::recover_within(&text), Some(Duration::from_secs(40)));
 }
@@ -351,7 +347,7 @@ fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
     let [wrong, right] = [wrong, right].map(|deadlock| software(Timers::Drawn, true, deadlock));
     let is_probe = |run: &RandomRun| run.plan.settle.is_some_and(|settle| settle.quiet > Duration::ZERO);
     for strategy in [Strategy::Blind, Strategy::Learning] {
-        let mut hunter = hunt(&profile, strategy, wrong).hunter();
+        let mut hunter = hunt_over(wrong, &profile, strategy).hunter();
         let probes: Vec<RandomRun> = (0..400).map(|seed| hunter.run(seed)).filter(is_probe).take(3).collect();
         assert_eq!(probes.len(), 3, "{strategy:?}");
         for RandomRun { plan, report, .. } in probes {
@@ -361,7 +357,7 @@ fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
             assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
             assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
         }
-        assert!(first_failure(hunt(&profile, strategy, right), 40).is_none(), "{strategy:?}");
+        assert!(first_failure(hunt_over(right, &profile, strategy), 40).is_none(), "{strategy:?}");
     }
 }
 
@@ -374,7 +370,7 @@ fn found_by_probe(deadlock: Deadlock, is_probe: fn(&Plan) -> bool) -> Plan {
             storm: [(likely: 1, every: ("500ms", "1s"), for: ("400ms", "600ms"), do: Crash(Leader))])"#,
     );
     let [wrong, right] = [Some(deadlock), None].map(|deadlock| software(Timers::Drawn, true, deadlock));
-    let mut hunter = hunt(&profile, Strategy::Blind, wrong).hunter();
+    let mut hunter = hunt_over(wrong, &profile, Strategy::Blind).hunter();
     let found = (0..100).map(|seed| hunter.run(seed)).find(|run| is_probe(&run.plan));
     let RandomRun { plan, report, .. } = found.expect("a probe that fails");
     assert_eq!(report.verdict, RunVerdict::Expectation);
@@ -403,7 +399,7 @@ fn a_follower_that_no_client_asks_is_asked_by_a_probe() {
 fn a_run_of_other_software_ends_once_it_has_recovered_but_each_eighth_is_whole() {
     let profile = shipped("handovers");
     let correct = software(Timers::Drawn, true, None);
-    let mut hunter = hunt(&profile, Strategy::Blind, correct).hunter();
+    let mut hunter = hunt_over(correct, &profile, Strategy::Blind).hunter();
 
     for seed in 0..16 {
         let RandomRun { plan, report, .. } = hunter.run(seed);
@@ -421,7 +417,7 @@ fn an_early_end_hides_no_deadlock() {
     let profile = shipped("candidacies");
     for deadlock in [Deadlock::NoCampaign, Deadlock::NoCommit, Deadlock::AfterRestart] {
         let wrong = software(Timers::Drawn, true, Some(deadlock));
-        let mut hunter = hunt(&profile, Strategy::Blind, wrong).hunter();
+        let mut hunter = hunt_over(wrong, &profile, Strategy::Blind).hunter();
 
         // These seeds may end early, and have no duty that could fail in their place.
         let runs = [2, 4, 6, 10, 12, 14].map(|seed| hunter.run(seed));

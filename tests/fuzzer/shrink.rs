@@ -9,7 +9,7 @@ use squall_core::replica::Bug;
 use squall_core::rng::Rate;
 use squall_core::time::Time;
 use squall_fuzzer::fuzz::{Failure, Shrink, Shrunk, Signature, Trial, draw};
-use squall_fuzzer::runner::{Options, attempt, attempts_like, fails, find, in_order};
+use squall_fuzzer::runner::{attempt, attempts_like, fails, find, in_order};
 use squall_language::scenario::{read, write};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -333,8 +333,7 @@ fn a_violation_is_not_shrunk_to_a_step_that_only_risks_it() {
     let risky = Plan { duration: failure.at.since(Time::ZERO), ..harmful.clone() };
     assert_eq!(fails(&risky).map(|it| it.signature), Some(failure.signature));
 
-    let options = Options::default();
-    let counts = |smaller, original| attempts_like(original, &options)(smaller).failed.is_some();
+    let counts = |smaller, original| attempts_like(original)(smaller).failed.is_some();
     assert!(counts(&harmful, &harmful) && counts(&risky, &risky));
     assert!(!counts(&risky, &harmful));
 }

@@ -4,7 +4,7 @@ use crate::common::plan;
 use squall_core::plan::{Action, End, Plan};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::Shrink;
-use squall_fuzzer::runner::{Options, attempts_like, find, report};
+use squall_fuzzer::runner::{attempts_like, find, report};
 use squall_judges::report::{Cause, Report, RunVerdict};
 use squall_language::scenario::write;
 
@@ -12,8 +12,7 @@ use squall_language::scenario::write;
 fn shrunk(original: &Plan) -> (Plan, Report, Report) {
     let finding = find(original);
     let failure = find(&finding.script).failure.expect("it fails");
-    let options = Options::default();
-    let mut run = attempts_like(&finding.script, &options);
+    let mut run = attempts_like(&finding.script);
     let smallest = Shrink::new(finding.script.clone(), failure.clone(), &mut run, &mut |_| ())
         .resolved_from(original)
         .within(Shrink::USUAL_EVENTS)

@@ -1,6 +1,7 @@
 //! Users' own implementations: how they may differ from Squall's Raft, and which mistakes are detected.
 
 use crate::common;
+use crate::common::with_software;
 use common::{plan, some_of};
 use squall::testing::Storm;
 use squall_core::ids::{Index, NodeId, Term, WriteId};
@@ -11,8 +12,8 @@ use squall_core::rng::{Expansion, Rate};
 use squall_core::time::LocalTime;
 use squall_core::trace::{Body, Record};
 use squall_core::world::World;
-use squall_fuzzer::runner::{Options, SharedSoftware, judge};
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::Report;
+use squall_language::adapters::SharedSoftware;
 
 /// Squall's Raft, with a hook that changes the effects of each step.
 struct Wrapped(fn() -> Box<dyn Pass>);
@@ -126,10 +127,7 @@ static LATER: Wrapped = Wrapped(|| Box::new(AnswersLater::default()));
 static TOGETHER: Wrapped = Wrapped(|| Box::new(AnswersLater { at_once: true, ..AnswersLater::default() }));
 
 fn report(plan: &Plan, software: SharedSoftware) -> Report {
-    let options = Options { software: Some(software), ..Options::default() };
-    let mut judges = Judges::new(plan);
-    let outcome = judge(plan, &mut judges, &mut [], &options);
-    Report::new(plan, &judges, outcome)
+    crate::hunt::report(&with_software(plan, software))
 }
 
 /// A cluster whose leader has breakers, with these faults.
@@ -345,8 +343,8 @@ fn an_impossible_effect_names_time_node_and_index() {
 
     let plan = with_breakers("");
     for (software, what) in [(&NO_FIRST_APPEND, "appends entry 2"), (&NO_FIRST_APPLY, "applies entry")] {
-        let options = Options { software: Some(software), ..Options::default() };
-        let report = squall_fuzzer::runner::Run::new(&plan).with_options(&options).judge().bare_report();
+        let plan = with_software(&plan, software);
+        let report = squall_fuzzer::runner::Run::new(&plan).judge().bare_report();
         let told =
             format!("at {} the adapter reported an impossible effect of n1: it {what}", report.simulated);
         assert!(report.panicked.as_ref().is_some_and(|why| why.starts_with(&told)), "{:?}", report.panicked);

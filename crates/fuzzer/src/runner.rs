@@ -14,10 +14,10 @@ pub use crate::hunt::hunter::{Hunt, Hunter, RandomRun};
 pub use crate::hunt::unjudged::Unjudged;
 pub use crate::run::abandon::abandoning_when;
 pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
-pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
+pub use crate::run::findings::{Finding, attempt, fails, find, statable};
 pub use crate::run::impossible_effects::on_impossible_effect;
 pub use crate::run::judged::{JudgedRun, Run, extended_report, report};
-pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
+pub use crate::run::message_kinds::{kind_name, kind_names};
 pub use crate::run::one::{Look, Options, evidence, excerpt, extend, judge, look, simulate, watch};
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;
@@ -29,5 +29,3 @@ pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, 
 pub use crate::run::text_files::{MARK, error, open, read_limited};
 pub use crate::run::trial::{judged_trial, watched_trial};
 pub use crate::run::unreachable_coverage::out_of_reach;
-pub use squall_language::adapters::Own;
-pub use squall_language::adapters::SharedSoftware;

@@ -27,7 +27,7 @@ use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_
 use crate::shrink::search::{Shrink, Shrunk};
 use crate::shrink::signature::{Failure, slug_of};
 use squall_core::collections::SharedSort;
-use squall_core::plan::{Plan, Profile};
+use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time;
 use squall_judges::report::{Report, RunVerdict, shell_word};
 use squall_language::adapters;
@@ -80,7 +80,7 @@ pub struct Found {
     pub seed: u64,
     /// The failure of the smallest scenario, which is of the same kind as that of the run.
     pub failure: Failure,
-    /// The smallest scenario.
+    /// The smallest scenario. [`Run`] replays it with the same software.
     pub plan: Plan,
     /// The smallest scenario as a file, with the story of the failure.
     pub text: String,
@@ -149,9 +149,8 @@ impl Storm {
     /// If a scenario fails, can't be read or asks for what the software lacks, if a second run differs, or if
     /// there is no scenario.
     pub fn scenarios(&self, files: impl AsRef<Path>) {
-        self.check_lacks();
         let files = files.as_ref();
-        let all = scenarios_in(files, self.software);
+        let all = scenarios_in(files, self.implementation());
         assert!(!all.is_empty(), "{} has no scenario", files.display());
         let (mut failed, mut unjudged) = (Vec::new(), Vec::new());
         for (number, (path, plan)) in (0..).zip(&all) {
@@ -163,7 +162,7 @@ impl Storm {
                 continue;
             }
             let is_repeated = self.software.is_some() || repeat::is_repeated(number, plan.seed);
-            let report = self.report(plan, is_repeated);
+            let report = checked_report(plan, is_repeated);
             unjudged.extend(report.liveness_not_judged().map(|why| (path, why)));
             if report.failed() {
                 let again = match self.software {
@@ -172,7 +171,7 @@ impl Storm {
                     }
                     Some(_) => replay(None),
                 };
-                failed.push(format!("{}replay: {again}\n", self.describe_failure(path, plan, &report)));
+                failed.push(format!("{}replay: {again}\n", describe_failure(path, plan, &report)));
             }
         }
         if let Some((first, why)) = unjudged.first() {
@@ -198,9 +197,9 @@ impl Storm {
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
         if let Some((seed, plan, report)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
-                let mut again = self.report(&plan, false);
+                let mut again = checked_report(&plan, false);
                 repeat::keep_own_violation(report, &mut again);
-                let story = self.describe_failure(Path::new(profile), &plan, &again);
+                let story = describe_failure(Path::new(profile), &plan, &again);
                 panic!("{story}replay: {}", replay(Some(seed)));
             }
             let found = self.found(profile, seed, plan, report);
@@ -226,8 +225,8 @@ impl Storm {
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Report)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
-        self.check_lacks();
-        let (ranges, text) = read_profile(profile);
+        let (mut ranges, text) = read_profile(profile);
+        ranges.implementation = self.implementation().unwrap_or(ranges.implementation);
         let seeds = chosen_seeds().unwrap_or(seeds);
         let cores = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
         let jobs = if self.jobs == 0 { cores } else { self.jobs };
@@ -247,8 +246,7 @@ impl Storm {
             .map(|it| time::Duration::from_nanos(nanos(it)))
             .or(scenario::recover_within(&text));
         let transport = scenario::transport(&text);
-        let hunt =
-            Hunt { software: self.software, recover_within, transport, ..Hunt::new(&ranges, self.strategy) };
+        let hunt = Hunt { recover_within, transport, ..Hunt::new(&ranges, self.strategy) };
         hunt.note_on_timers().iter().for_each(|note| eprintln!("{profile}: {note}"));
         let (mut leaders, mut progress) = (0, 0);
         let mut reached = std::collections::BTreeSet::new();
@@ -300,19 +298,19 @@ impl Storm {
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
     fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
         if Failure::of(&report).is_some() {
-            return repeat::repeat(report, plan, (true, false), &|| self.options());
+            return repeat::repeat(report, plan, (true, false), &Options::default);
         }
 
         let is_repeated = match self.strategy {
             Strategy::Blind => {
-                repeat::is_repeated(number, seed) && !repeat::is_deterministic(plan, &self.options())
+                repeat::is_repeated(number, seed) && !repeat::is_deterministic(plan, &Options::default())
             }
             _ => number == 0 || seed.is_multiple_of(LEARNED_REPEATED),
         };
 
         // A run that passes may have ended early, so two whole runs are compared. Only their difference
         // counts: a seed has to get the same verdict wherever the hunt begins.
-        let whole = is_repeated.then(|| self.report(plan, true));
+        let whole = is_repeated.then(|| checked_report(plan, true));
         whole.filter(|whole| whole.nondeterminism.is_some()).unwrap_or(report)
     }
 
@@ -325,8 +323,12 @@ impl Storm {
         };
 
         let failure = Failure::of(&report).expect("both reports are of failed runs");
-        let head = self.head(profile, &Plan { seed, ..plan }, &failure, &report);
-        let text = head + note + &scenario::write(&smallest);
+        let head = head(profile, &Plan { seed, ..plan }, &failure, &report);
+
+        // No program could load software that was handed in, so the file names none.
+        let mut portable = smallest.clone();
+        portable.cluster.implementation = Implementation::default();
+        let text = head + note + &scenario::write(&portable);
         Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
     }
 
@@ -334,59 +336,30 @@ impl Storm {
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
     fn shrink(&self, plan: &Plan) -> Option<(Plan, Report)> {
         let began = std::time::Instant::now();
-        let options = self.options();
-        let Finding { failure, script, report } = findings::find_with(plan, &options);
+        let Finding { failure, script, report } = findings::find(plan);
         let original = failure?;
 
         // A run that can't be written as a script stays as it was drawn.
         let scripted = findings::statable(script).ok().and_then(|script| {
-            let failure = findings::find_with(&script, &options).failure?;
+            let failure = findings::find(&script).failure?;
             failure.is_alike(&original).then_some((script, failure))
         });
         let Some((script, failure)) = scripted else { return Some((plan.clone(), report)) };
 
-        let mut run = shrink_attempts::attempts_like(&script, &options);
+        let mut run = shrink_attempts::attempts_like(&script);
         let Shrunk { plan: smallest, .. } = Shrink::new(script, failure, &mut run, &mut |_| {})
             .resolved_from(plan)
             .at_most(MOST_RUNS)
             .within(Shrink::USUAL_EVENTS)
             .until(&|| began.elapsed() >= self.shrinking_budget)
             .finish();
-        let Finding { failure, report, .. } = findings::find_with(&smallest, &options);
+        let Finding { failure, report, .. } = findings::find(&smallest);
         Some((shrunk::named(smallest, &failure?.signature), report))
     }
 
-    fn check_lacks(&self) {
-        if let Some(Err((message, help))) = self.software.map(|own| adapters::check_lacks(own)) {
-            panic!("{message}\nhelp: {help}");
-        }
-    }
-
-    fn options(&self) -> Options {
-        Options::over(self.software)
-    }
-
-    fn report(&self, plan: &Plan, is_repeated: bool) -> Report {
-        let report = Run::new(plan).with_options(&self.options()).judge().with_evidence().report();
-        repeat::repeat(report, plan, (is_repeated, false), &|| self.options())
-    }
-
-    /// The message about a scenario that failed.
-    fn describe_failure(&self, path: &Path, plan: &Plan, report: &Report) -> String {
-        let name = path.display().to_string();
-        let story = Failure::of(report).map_or(String::new(), |it| self.head(&name, plan, &it, report));
-        let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
-        let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
-        let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
-        let lost = Run::new(plan).with_options(&self.options()).judge().extended_report().lost_writes;
-        let lost = lost.map_or(String::new(), |lost| format!("\n{lost}."));
-        format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(report))
-    }
-
-    /// The story of a failure, as a comment.
-    fn head(&self, from: &str, plan: &Plan, failure: &Failure, report: &Report) -> String {
-        let kind_name = |kind| message_kinds::kind_name_in(self.software, kind).to_owned();
-        shrunk::head(from, plan, &failure.signature, report, &kind_name)
+    /// The implementation that replaces those of scenarios and profiles, if any.
+    fn implementation(&self) -> Option<Implementation> {
+        self.software.map(adapters::hand_in)
     }
 }
 
@@ -409,6 +382,30 @@ impl fmt::Display for Found {
             failure.signature
         )
     }
+}
+
+/// The report of a whole run, which is repeated if it fails or `is_repeated`.
+fn checked_report(plan: &Plan, is_repeated: bool) -> Report {
+    let report = Run::new(plan).judge().with_evidence().report();
+    repeat::repeat(report, plan, (is_repeated, false), &Options::default)
+}
+
+/// The message about a scenario that failed.
+fn describe_failure(path: &Path, plan: &Plan, report: &Report) -> String {
+    let name = path.display().to_string();
+    let story = Failure::of(report).map_or(String::new(), |it| head(&name, plan, &it, report));
+    let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
+    let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
+    let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
+    let lost = Run::new(plan).judge().extended_report().lost_writes;
+    let lost = lost.map_or(String::new(), |lost| format!("\n{lost}."));
+    format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(report))
+}
+
+/// The story of a failure, as a comment.
+fn head(from: &str, plan: &Plan, failure: &Failure, report: &Report) -> String {
+    let kind_name = |kind| message_kinds::kind_name_in(plan.cluster.implementation, kind).to_owned();
+    shrunk::head(from, plan, &failure.signature, report, &kind_name)
 }
 
 /// Prints a line even if the test passes: the test harness keeps back only what `eprintln!` prints.
@@ -436,8 +433,8 @@ fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// The scenarios at a path, sorted by name.
-fn scenarios_in(files: &Path, software: Option<SharedSoftware>) -> Vec<(PathBuf, Plan)> {
+/// The scenarios at a path, sorted by name. They get this `implementation`, if one is given.
+fn scenarios_in(files: &Path, implementation: Option<Implementation>) -> Vec<(PathBuf, Plan)> {
     let paths = if files.is_dir() {
         ron_files_in(files).unwrap_or_else(|error| panic!("{}: {error}", files.display()))
     } else {
@@ -447,12 +444,15 @@ fn scenarios_in(files: &Path, software: Option<SharedSoftware>) -> Vec<(PathBuf,
         let text = read_text(&path);
 
         // A finding names the software that it was found with, which only its own program can load.
-        let meant = match (scenario::read_either(&text), software) {
-            (Err(_), Some(own)) => scenario::read_either_for(&text, Some(adapters::hand_in(own))),
-            (meant, _) => meant,
+        let meant = match scenario::read_either(&text) {
+            Err(_) if implementation.is_some() => scenario::read_either_for(&text, implementation),
+            meant => meant,
         };
         match meant {
-            Ok((Meant::Scenario(plan), _)) => Some((path, *plan)),
+            Ok((Meant::Scenario(mut plan), _)) => {
+                plan.cluster.implementation = implementation.unwrap_or(plan.cluster.implementation);
+                Some((path, *plan))
+            }
             Ok((Meant::Profile(_), _)) => None,
             // Studies are ignored.
             Err(_) if scenario::language(&text) == Some(Language::Study) => None,

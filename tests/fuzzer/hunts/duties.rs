@@ -2,17 +2,16 @@
 
 use super::negligent::{CALM_BEGINNING, Negligent};
 use crate::common::some_of;
-use crate::hunt::{profile, shipped};
+use crate::hunt::{hunt_over, profile, shipped};
 use squall_core::plan::{Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{self, Hunt, Options, RandomRun};
+use squall_fuzzer::runner::{self, Hunt, RandomRun, Run};
 use squall_judges::report::{Livelock, Point, Report, RunVerdict};
-use squall_language::scenario::{read, write};
+use squall_language::scenario::write;
 use std::collections::BTreeSet;
 
-fn hunt<'p>(profile: &'p Profile, software: &'static Negligent) -> Hunt<'p> {
-    let mut hunt = Hunt::new(profile, Strategy::Blind);
-    hunt.software = Some(software);
+fn hunt(profile: &Profile, software: &'static Negligent) -> Hunt<'static> {
+    let mut hunt = hunt_over(software, profile, Strategy::Blind);
     hunt.has_blame = false;
     hunt
 }
@@ -25,8 +24,8 @@ fn first_failure(profile: &str, software: &'static Negligent, duties: u64) -> Op
 }
 
 fn replayed(plan: &Plan, software: &'static Negligent) -> Report {
-    let (plan, _) = read(&write(plan)).unwrap_or_else(|errors| panic!("{errors}\n{}", write(plan)));
-    runner::find_with(&plan, &Options { software: Some(software), ..Options::default() }).report
+    let text = write(plan);
+    Run::over(software, &text).unwrap_or_else(|errors| panic!("{errors}\n{text}")).judge().report()
 }
 
 #[test]

@@ -3,9 +3,10 @@
 use super::asked_seeds;
 use super::lawful::{IGNORES_UNKNOWN_CANDIDATES, VARIANTS};
 use crate::common::some_of;
-use crate::hunt::shipped;
+use crate::hunt::{hunt_over, shipped};
+use squall_core::plan::Implementation;
 use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{Hunt, RandomRun};
+use squall_fuzzer::runner::RandomRun;
 use squall_language::scenario::write;
 
 #[test]
@@ -13,8 +14,7 @@ fn no_hunt_accuses_a_lawful_variant() {
     let profile = shipped("default");
     let mut complaints = Vec::new();
     for variant in VARIANTS {
-        let mut hunt = Hunt::new(&profile, Strategy::Blind);
-        hunt.software = Some(variant);
+        let mut hunt = hunt_over(variant, &profile, Strategy::Blind);
         hunt.has_blame = false;
 
         let mut hunter = hunt.hunter();
@@ -36,8 +36,7 @@ fn no_hunt_accuses_a_lawful_variant() {
 #[test]
 fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_members() {
     let profile = shipped("replacements");
-    let mut hunt = Hunt::new(&profile, Strategy::Blind);
-    hunt.software = Some(&IGNORES_UNKNOWN_CANDIDATES);
+    let mut hunt = hunt_over(&IGNORES_UNKNOWN_CANDIDATES, &profile, Strategy::Blind);
     hunt.has_blame = false;
 
     // Every eighth seed may have its quorums probed. The search begins just before one that is known to fail.
@@ -46,5 +45,8 @@ fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_member
     let found =
         runs.find(|run| run.plan.description().contains("a quorum has to commit")).expect("a failed probe");
     assert!(Failure::of(&found.report).is_some());
-    assert!(Failure::of(&squall_fuzzer::runner::report(&found.plan)).is_none(), "a correct Raft recovers");
+
+    let mut correct = found.plan;
+    correct.cluster.implementation = Implementation::Squall;
+    assert!(Failure::of(&squall_fuzzer::runner::report(&correct)).is_none(), "a correct Raft recovers");
 }

@@ -2,7 +2,7 @@
 
 mod raft;
 
-use crate::common::plan;
+use crate::common::{plan, with_software};
 use raft::{Mistake, PlainRaft};
 use squall_core::plan::Plan;
 use squall_core::raft::RaftSoftware;
@@ -10,16 +10,13 @@ use squall_core::replica::Software;
 use squall_core::trace::{Body, Record};
 use squall_core::world::World;
 use squall_fuzzer::fuzz::{Strategy, draw};
-use squall_fuzzer::runner::{Hunt, Options, SharedSoftware, judge};
-use squall_judges::report::{Judges, Report};
+use squall_language::adapters::SharedSoftware;
 use std::ops::Range;
 
 /// The first of these runs of `default` that fails, and why.
 fn first_failure(software: SharedSoftware, mut seeds: Range<u64>) -> Option<(u64, String)> {
     let profile = crate::hunt::shipped("default");
-    let mut hunt = Hunt::new(&profile, Strategy::Blind);
-    hunt.software = Some(software);
-    let mut hunter = hunt.hunter();
+    let mut hunter = crate::hunt::hunt_over(software, &profile, Strategy::Blind).hunter();
     seeds.find_map(|seed| {
         let report = hunter.run(seed).report;
         report.reason().filter(|_| report.failed()).map(|reason| (seed, reason))
@@ -47,10 +44,7 @@ fn a_missing_check_of_the_role_is_found() {
 }
 
 fn assert_passes(plan: &Plan) {
-    let mut judges = Judges::new(plan);
-    let options = Options { software: Some(&PlainRaft(None)), ..Options::default() };
-    let outcome = judge(plan, &mut judges, &mut [], &options);
-    let report = Report::new(plan, &judges, outcome);
+    let report = crate::hunt::report(&with_software(plan, &PlainRaft(None)));
     assert!(!report.failed(), "{:?}", report.reason());
 }
 

@@ -39,6 +39,11 @@ impl Implementation {
         }
     }
 
+    /// Whether it does not come with Squall.
+    pub const fn is_guest(self) -> bool {
+        matches!(self, Self::Guest(_))
+    }
+
     /// The program that runs it, for commands in reports.
     pub const fn program(self) -> &'static str {
         if let Self::Guest(guest) = self { guest.program } else { "squall" }

@@ -16,7 +16,7 @@ use squall_core::plan::{Action, Core, Implementation, Plan, Profile, Settle, Tra
 use squall_core::replica::{Changes, Options};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
-use squall_language::adapters::{self, SharedSoftware, Unexpressed};
+use squall_language::adapters::{self, Unexpressed};
 
 pub(crate) use super::numbers::{choose, rounded};
 
@@ -85,27 +85,6 @@ pub(crate) fn unsupported(plan: &Plan) -> Vec<Unexpressed> {
     items
 }
 
-/// Fits a drawn plan to software that runs in place of the plan's implementation: removes what that software
-/// lacks, and decides again what the run owes. Without such software the plan stays as it is.
-pub(crate) fn fit(mut plan: Plan, software: Option<SharedSoftware>) -> Plan {
-    let Some(software) = software else { return plan };
-
-    // An order, such as "step down", wakes its node. Software that does not know the order would act as if
-    // its timer had expired.
-    let is_unknown_order =
-        |action: &Action| order_name(action).is_some_and(|name| !software.offers().contains(&name));
-
-    // Completing a plan again may extend it again, so one that fits is left alone.
-    let fits = adapters::lacked(&plan, software).is_empty() && !plan.actions().any(is_unknown_order);
-    if fits {
-        return plan;
-    }
-
-    adapters::remove_lacked(&mut plan, software);
-    remove_actions(&mut plan, is_unknown_order);
-    complete(plan)
-}
-
 /// Gives a drawn plan this transport, and decides again what the run owes.
 pub(crate) fn with_transport(mut plan: Plan, transport: Transport) -> Plan {
     if plan.extras.transport == transport {
@@ -113,16 +92,6 @@ pub(crate) fn with_transport(mut plan: Plan, transport: Transport) -> Plan {
     }
     plan.extras.transport = transport;
     with_expectations(&plan, plan.duration)
-}
-
-/// The name under which software offers an operator's order; `None` if the action is no such order.
-const fn order_name(action: &Action) -> Option<&'static str> {
-    match action {
-        Action::StepDown(_) => Some("StepDown"),
-        Action::Campaign(_) => Some("Campaign"),
-        Action::TakeSnapshot(_) => Some("TakeSnapshot"),
-        _ => None,
-    }
 }
 
 /// Removes the faults and the storms whose action is unwanted.

@@ -6,7 +6,6 @@ use crate::common_values::{LONGEST, PERFECT_LINK, USUAL_BACKOFF};
 use crate::draw::plan::rounded;
 use crate::liveness_bounds::owed_after_settling::may_accept_forgeries;
 use crate::liveness_bounds::owed_recovery::Tested;
-use crate::run::one::Options;
 use crate::timers::Timers;
 use squall_core::plan::{
     Action, Arrival, Backoff, Clients, Cpu, Implementation, Link, Mix, Network, Plan, Sessions, Settle,
@@ -14,7 +13,7 @@ use squall_core::plan::{
 use squall_core::replica::{Changes, Software};
 use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_language::adapters::SharedSoftware;
+use squall_language::adapters;
 use std::num::NonZeroU32;
 
 /// The drawn faults go on for at most this many of the longest election timeouts.
@@ -42,21 +41,12 @@ pub(super) struct Conditions {
     /// The longest election timeout that the software has in this plan.
     timeout: Duration,
     pub(super) software: &'static dyn Software,
-    /// The options that make a run use that software.
-    pub(super) options: Options,
-    /// Whether the software does not come with Squall.
-    pub(super) is_foreign: bool,
 }
 
 impl Conditions {
     /// `None` if nothing can be demanded: the software's timers are unknown, the plan has no clients, or
     /// nodes may believe forged messages.
-    pub(super) fn new(
-        drawn: &Plan,
-        tested: Tested,
-        software: Option<SharedSoftware>,
-        choices: &mut Stream,
-    ) -> Option<Self> {
+    pub(super) fn new(drawn: &Plan, tested: Tested, choices: &mut Stream) -> Option<Self> {
         if tested.timers == Timers::Unknown || may_accept_forgeries(drawn) {
             return None;
         }
@@ -77,16 +67,15 @@ impl Conditions {
         plan.cluster.raft.snapshot_every = drawn.cluster.raft.snapshot_every.map(|_| SNAPSHOT_EVERY);
 
         // The snapshots of so few keys would always fit into one chunk.
-        if below(choices.word(), 2) == 0 && !tested.is_foreign {
+        if below(choices.word(), 2) == 0 && !plan.cluster.implementation.is_guest() {
             plan.cluster.raft.snapshot_chunk = SMALL_CHUNK;
         }
 
         let stormy = timeout.saturating_mul(1 + below(choices.word(), STORMY_TIMEOUTS));
         keep_passing_faults(&mut plan, Time::ZERO + stormy);
 
-        let options = Options::over(software);
-        let software = claims::software_of(&plan, software);
-        let mut conditions = Self { plan, timeout, software, options, is_foreign: tested.is_foreign };
+        let software = adapters::of(plan.cluster.implementation);
+        let mut conditions = Self { plan, timeout, software };
         conditions.prepare_changes(choices);
         Some(conditions)
     }
@@ -106,13 +95,18 @@ impl Conditions {
         self.plan.settle.expect("the plan settles").from
     }
 
+    /// Whether the software does not come with Squall.
+    pub(super) const fn is_guest(&self) -> bool {
+        self.plan.cluster.implementation.is_guest()
+    }
+
     pub(super) fn is_squalls_raft(&self) -> bool {
-        !self.is_foreign && self.plan.cluster.implementation == Implementation::Squall
+        self.plan.cluster.implementation == Implementation::Squall
     }
 
     /// Whether the software claims to have the options and requests of the plan.
     pub(super) fn claims_features(&self) -> bool {
-        claims::claims_features(&self.plan, self.software, self.is_foreign)
+        claims::claims_features(self.plan.cluster.implementation)
     }
 
     /// Whether the software has a feature that only Squall's Raft is taken to have.
@@ -123,7 +117,7 @@ impl Conditions {
     /// Whether the software has an option that the Rafts within Squall have, and that others may ignore
     /// without saying so.
     pub(super) fn has_option(&self, option: &str) -> bool {
-        !self.is_foreign || self.offers(option)
+        !self.is_guest() || self.offers(option)
     }
 
     /// Gives a plan that changes members nodes to add. Squall's Raft also gets any of its ways to change
@@ -144,7 +138,7 @@ impl Conditions {
         if !cluster.priorities.is_empty() {
             cluster.priorities.resize(cluster.nodes() as usize, 0);
         }
-        if !self.is_foreign {
+        if !cluster.implementation.is_guest() {
             cluster.raft.changes = Changes::new(are_single, count_once_applied);
         }
     }

@@ -57,7 +57,7 @@ fn recover_from_change(script: &mut Script<'_>, before: Members, after: Members)
     // Only nodes that are members either way are certain to hear of the end. Some implementations leave a
     // joint configuration only when they are asked to.
     let staying = before.all().intersection(after.all());
-    if !staying.is_empty() && !script.conditions.is_foreign {
+    if !staying.is_empty() && !script.conditions.is_guest() {
         expect_none_in(script, NodeState::Joint, staying);
     }
 }

@@ -37,7 +37,7 @@ pub(super) fn compact(script: &mut Script<'_>) -> Demand {
     script.expect_event(Event::SnapshotTaken, None, Span::Settle);
 
     // Other software may keep any number of entries behind a snapshot.
-    if !script.conditions.is_foreign {
+    if !script.conditions.is_guest() {
         expect_short_logs(script, script.rest.members.all(), Span::Settle);
     }
 

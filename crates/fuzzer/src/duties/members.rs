@@ -45,7 +45,7 @@ impl Change {
 pub(super) fn at_rest(script: &Script<'_>) -> Option<Cluster> {
     // Some implementations leave a joint configuration only when they are asked to.
     let rest = script.rest;
-    let awaits_operator = rest.members.is_joint() && script.conditions.is_foreign;
+    let awaits_operator = rest.members.is_joint() && script.conditions.is_guest();
     let cluster = Cluster { members: rest.members, spares: rest.spares, leader: Some(rest.leader) };
     Some(cluster).filter(|_| script.has_drawn(Action::changes_members) && !awaits_operator)
 }

@@ -32,7 +32,6 @@ use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
 use crate::run::cut_short;
 use crate::run::judged::Run;
-use crate::run::one::Options;
 use crate::shrink::signature::Failure;
 use allowance::Allowance;
 use conditions::Conditions;
@@ -41,7 +40,6 @@ use script::{Demand, Script};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
 use squall_judges::report::{Coverage, Feature, Judgement, Judges, Point, Report};
-use squall_language::adapters::SharedSoftware;
 
 /// The time that a step of a duty gets at first, in longest election timeouts. It is nearly always enough.
 const USUAL_PATIENCE: u64 = 4;
@@ -101,18 +99,11 @@ pub(crate) enum Outcome {
 
 /// Asks the software for one of the duties that a drawn plan implies. `None` if it owes none, if a premise
 /// of the duty does not hold, or if the seed's [`Allowance`] is too small to judge it.
-pub(crate) fn demand(
-    drawn: &Plan,
-    seed: u64,
-    tested: Tested,
-    software: Option<SharedSoftware>,
-    has_coverage: bool,
-) -> Option<Outcome> {
+pub(crate) fn demand(drawn: &Plan, seed: u64, tested: Tested, has_coverage: bool) -> Option<Outcome> {
     let mut choices = Stream::new(seed, "duty", 0, 0);
-    let conditions = Conditions::new(drawn, tested, software, &mut choices)?;
-    let options = &conditions.options;
+    let conditions = Conditions::new(drawn, tested, &mut choices)?;
 
-    let allowance = Allowance::new(drawn, seed, software);
+    let allowance = Allowance::new(drawn, seed);
     let (beginning, ending) = rest::wait_for(&conditions, allowance)?;
     let plan = match ending {
         Ending::Rest(rest) => {
@@ -125,7 +116,7 @@ pub(crate) fn demand(
             // Premises can only excuse a failure, and watching them takes time.
             brief.extras.premises.clear();
 
-            let (report, reached) = run_cheaply(&brief, options, has_coverage);
+            let (report, reached) = run_cheaply(&brief, has_coverage);
             let Some(failure) = Failure::of(&report) else { return Some(Outcome::Met(reached)) };
 
             // More time can't excuse a broken rule, and would only make its scenario long. But correct
@@ -143,7 +134,7 @@ pub(crate) fn demand(
     };
 
     // This run may be long, so it is made only once, with all that a finding needs.
-    let run = Run::new(&plan).with_options(options).judge_with(judges(&plan));
+    let run = Run::new(&plan).judge_with(judges(&plan));
     let verdicts = run.bare_report();
     if Failure::of(&verdicts).is_none() {
         let is_waived = verdicts.expectations.iter().any(|expected| expected.verdict == Judgement::Waived);
@@ -176,9 +167,9 @@ fn choose_duty(
 }
 
 /// The verdicts on a plan and the points that it reaches, found out as cheaply as possible.
-fn run_cheaply(plan: &Plan, options: &Options, has_coverage: bool) -> (Report, Vec<Point>) {
+fn run_cheaply(plan: &Plan, has_coverage: bool) -> (Report, Vec<Point>) {
     let mut coverage = has_coverage.then(|| Coverage::new(plan.cluster.nodes()));
-    let run = Run::new(plan).with_options(options).without_digest().maybe_observed_by(coverage.as_mut());
+    let run = Run::new(plan).without_digest().maybe_observed_by(coverage.as_mut());
     let run = run.judge_with(judges(plan).without_causes());
     let report = run.bare_report();
 

@@ -54,8 +54,7 @@ pub(super) fn wait_for(conditions: &Conditions, allowance: Allowance) -> Option<
     let mut waiting = Waiting::new(conditions);
 
     // A script would lack the ends of the faults that a panic has cut short, and so fail any software.
-    let Ok(end) = watch_without_digest(&Plan { events, ..plan.clone() }, &mut waiting, &conditions.options)
-    else {
+    let Ok(end) = watch_without_digest(&Plan { events, ..plan.clone() }, &mut waiting) else {
         return Some((plan, Ending::Panic));
     };
     if end.events >= allowance.0 {

@@ -96,8 +96,7 @@ impl<'a> Script<'a> {
         let mut copy = self.clone();
         copy.plan.extras.premises.clear();
         control(&mut copy);
-        run_cheaply(&copy.finish("it is tried out"), &self.conditions.options, false).0.verdict
-            == RunVerdict::Pass
+        run_cheaply(&copy.finish("it is tried out"), false).0.verdict == RunVerdict::Pass
     }
 
     /// The scenario, which ends now and says what it demands.

@@ -12,9 +12,9 @@ const PATIENCE: u64 = 12;
 
 /// The scenario of a duty for Squall's Raft, as read from its file. By default the seed chooses the duty.
 fn scenario_of(drawn: &Plan, wanted: Option<Duty>) -> Option<Plan> {
-    let tested = Tested { is_foreign: false, timers: Timers::Drawn, bound: None };
+    let tested = Tested { timers: Timers::Drawn, bound: None };
     let mut choices = Stream::new(drawn.seed, "duty", 0, 0);
-    let conditions = Conditions::new(drawn, tested, None, &mut choices)?;
+    let conditions = Conditions::new(drawn, tested, &mut choices)?;
     let (beginning, Ending::Rest(rest)) = rest::wait_for(&conditions, super::Allowance(u64::MAX))? else {
         return None;
     };

@@ -7,7 +7,7 @@
 use super::scout::{Scout, is_service};
 use super::unjudged::Unjudged;
 use super::{quiet_probe, timeout_probe};
-use crate::draw::plan::{SAMPLE, draw, fit, left_out, with_transport};
+use crate::draw::plan::{SAMPLE, draw, left_out, with_transport};
 use crate::learn::learner::{Choice, Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::{
@@ -27,7 +27,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 use squall_judges::report::format::short;
 use squall_judges::report::{Coverage, Feature, Judges, Livelock, Point, Report, RunVerdict};
-use squall_language::adapters::{SharedSoftware, Unexpressed};
+use squall_language::adapters::Unexpressed;
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;
@@ -55,8 +55,6 @@ pub struct Hunt<'a> {
     pub strategy: Strategy,
     /// Maximum number of events in a run. By default it follows from the timers and the load of each run.
     pub events: Option<NonZeroU64>,
-    /// The software of the nodes, instead of the one that the profile names.
-    pub software: Option<SharedSoftware>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
     /// Whether the reports of runs have their outages, lags and the causes of elections, which take time. By
@@ -105,7 +103,6 @@ impl<'a> Hunt<'a> {
             profile,
             strategy,
             events: None,
-            software: None,
             has_coverage: false,
             has_blame: true,
             recover_within: None,
@@ -146,7 +143,7 @@ impl<'a> Hunt<'a> {
 
     /// A note on software that does not use the drawn timers: what was measured, and what follows from it.
     pub fn note_on_timers(&self) -> Option<String> {
-        let Tested { timers, bound, .. } = self.tested();
+        let Tested { timers, bound } = self.tested();
         let measured = match timers {
             Timers::Drawn => return None,
             Timers::Unknown => {
@@ -186,7 +183,7 @@ impl<'a> Hunt<'a> {
     /// The names of the features and kinds of fault that the profile draws, but that took no effect in runs
     /// with these points.
     pub fn untested(&self, reached: &BTreeSet<Point>) -> Vec<&'static str> {
-        let plans: Vec<Plan> = (0..SAMPLE).map(|seed| fit(draw(self.profile, seed), self.software)).collect();
+        let plans: Vec<Plan> = (0..SAMPLE).map(|seed| draw(self.profile, seed)).collect();
         let mut names = Vec::new();
 
         for feature in Feature::ALL.iter().filter(|feature| !reached.contains(&feature.point())) {
@@ -210,10 +207,7 @@ impl<'a> Hunt<'a> {
     }
 
     fn tested(&self) -> Tested {
-        Tested {
-            bound: self.recover_within,
-            ..timeout_probe::tested(self.profile.implementation, self.software)
-        }
+        Tested { timers: timeout_probe::timers_of(self.profile.implementation), bound: self.recover_within }
     }
 
     /// The plan that a seed draws for this software.
@@ -221,9 +215,9 @@ impl<'a> Hunt<'a> {
         self.fitted(draw(&self.tested().timers.stretched(self.profile), seed))
     }
 
-    /// A drawn plan with the transport of the hunt, and without what its software lacks.
+    /// A drawn plan with the transport of the hunt.
     fn fitted(&self, plan: Plan) -> Plan {
-        fit(with_transport(plan, self.transport), self.software)
+        with_transport(plan, self.transport)
     }
 
     /// Makes a run again and again with a later end, until it has recovered or failed.
@@ -236,7 +230,7 @@ impl<'a> Hunt<'a> {
 
     /// The plan with the rules for single steps, and the most events that it may take.
     fn prepared(&self, mut plan: Plan) -> Plan {
-        plan.extras.strict = claims::strictness(&plan, self.software, self.tested());
+        plan.extras.strict = claims::strictness(&plan, self.tested());
         Plan { events: self.events.or_else(|| event_limit(&plan)), ..plan }
     }
 
@@ -254,7 +248,7 @@ impl<'a> Hunt<'a> {
 
         // A long calm beginning would explain the events of a late flood. So the later half is judged alone.
         let first_half = Plan { events: Some(HALF_OF_FIRST_LIMIT), ..plan.clone() };
-        match watch(&first_half, plan.seed, &mut (), &Options::over(self.software)) {
+        match watch(&first_half, plan.seed, &mut (), &Options::default()) {
             Ok(halfway) => !is_flood(plan, (Time::ZERO + report.simulated).since(halfway.time)),
             Err(_) => true,
         }
@@ -286,7 +280,7 @@ impl<'a> Hunt<'a> {
         is_probed: bool,
     ) -> (RandomRun, Option<Probes>) {
         let (judges, mut coverage) = (self.judges(&plan), self.coverage(&plan));
-        let options = Options::over(self.software);
+        let options = Options::default();
         let (run, probes) = if is_probed {
             let mut scout = Scout::new(&plan, judges, coverage).until_the_end();
             let ended = watch(&plan, plan.seed, &mut scout, &options);
@@ -311,12 +305,12 @@ impl<'a> Hunt<'a> {
 
         // A user's software may take dozens of times as long for an event as Squall's Raft, above all as a
         // module. So most of its runs leave out the calm after their recovery.
-        if self.tested().is_foreign && turn.is_none() || cut_short::applies_to(&plan) {
+        if self.profile.implementation.is_guest() && turn.is_none() || cut_short::applies_to(&plan) {
             return self.run_briefly(plan, left_out, turn, None);
         }
 
         let recovery = Recovery::begin(&mut plan, self.tested());
-        let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
+        let is_own = self.profile.implementation == Implementation::Squall;
         let (run, probes) = self.run_watched(self.first_attempt(plan), left_out, !is_own || turn.is_some());
         if self.needs_more_events(&run.plan, &run.report) {
             return self.until_recovered(self.run_whole(run.plan, run.left_out), &recovery);
@@ -331,11 +325,11 @@ impl<'a> Hunt<'a> {
         let (quorums, asking) =
             turn.and_then(|turn| probes.of_disarray(&run.plan, self.tested(), turn)).unwrap_or_default();
         let quorums: Vec<Plan> = quorums.into_iter().map(|plan| self.prepared(plan)).collect();
-        let doubtful = quiet_probe::doubtful_quorums(&quorums, self.software).unwrap_or_default();
+        let doubtful = quiet_probe::doubtful_quorums(&quorums).unwrap_or_default();
         let doubtful = doubtful.into_iter().map(|probe| probes.with_premises(probe));
         let all = probes.of_stall(&run.plan, self.tested()).into_iter().chain(doubtful).chain(asking);
         let mut all = all.map(|plan| self.prepared(plan));
-        match all.find_map(|plan| Some((quiet_probe::failure(&plan, self.software)?, plan))) {
+        match all.find_map(|plan| Some((quiet_probe::failure(&plan)?, plan))) {
             Some((report, plan)) => RandomRun { plan, report, ..run },
             None => run,
         }
@@ -352,7 +346,7 @@ impl<'a> Hunt<'a> {
             run.unjudged.push(Unjudged::Duty);
             return run;
         }
-        match duties::demand(&run.plan, seed, self.tested(), self.software, self.has_coverage) {
+        match duties::demand(&run.plan, seed, self.tested(), self.has_coverage) {
             Some(duties::Outcome::Missed(missed)) => (run.plan, run.report) = *missed,
             Some(duties::Outcome::Met(reached)) => run.effects.extend(reached),
             None => run.unjudged.push(Unjudged::Duty),
@@ -402,7 +396,7 @@ impl<'a> Hunt<'a> {
         scout.situations = chosen_by.is_some().then(|| Situations::new(&plan));
         scout.flood_gauge =
             (self.events.is_none() && cut_short::applies_to(&plan)).then(|| FloodGauge::new(&plan));
-        let options = Options::over(self.software);
+        let options = Options::default();
         let ended = watch(&plan, plan.seed, &mut scout, &options);
         let is_flooded = scout.has_seen_flood();
         let mut judged = JudgedRun::new(&plan, scout.judges, ended, &options);
@@ -456,8 +450,7 @@ impl Hunter<'_> {
         if cut_short::applies_to(&run.plan)
             && let Some(failure) = Failure::of(&run.report).filter(|it| it.signature.rule().is_some())
         {
-            (run.plan, run.report) =
-                cut_short::finding(&run.plan, &failure, &Options::over(self.hunt.software));
+            (run.plan, run.report) = cut_short::finding(&run.plan, &failure);
         }
 
         // A scenario names the usual limit of events only if it fails by that.

@@ -3,5 +3,5 @@
 pub(crate) mod hunter;
 mod quiet_probe;
 mod scout;
-pub(crate) mod timeout_probe;
+mod timeout_probe;
 pub(crate) mod unjudged;

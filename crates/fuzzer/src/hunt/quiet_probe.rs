@@ -10,32 +10,26 @@ use squall_core::replica::Software;
 use squall_core::time::Time;
 use squall_core::trace::{Body, Note, Observer, Record, Stimulus};
 use squall_judges::report::{Judges, Report};
-use squall_language::adapters::SharedSoftware;
 
 /// The report of a probe, if it fails.
-pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<Report> {
+pub(crate) fn failure(probe: &Plan) -> Option<Report> {
     let mut watched = Watched::new(probe)?;
-    let options = Options::over(software);
-    let ended = watch_without_digest(probe, &mut watched, &options);
+    let ended = watch_without_digest(probe, &mut watched);
     if watched.is_done() {
         return None;
     }
-    Failure::of(&JudgedRun::new(probe, watched.judges, ended, &options).bare_report())?;
+    Failure::of(&JudgedRun::new(probe, watched.judges, ended, &Options::default()).bare_report())?;
 
     // Nearly all probes pass, so only now are the digest and the causes worth their time.
-    Some(Run::new(probe).with_options(&options).judge_with(Judges::new(probe)).report())
+    Some(Run::new(probe).judge_with(Judges::new(probe)).report())
 }
 
 /// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.
-pub(crate) fn doubtful_quorums<'p>(
-    probes: &'p [Plan],
-    software: Option<SharedSoftware>,
-) -> Option<Vec<Plan>> {
+pub(crate) fn doubtful_quorums<'p>(probes: &'p [Plan]) -> Option<Vec<Plan>> {
     let first = probes.first()?;
     let watched = Watched::new(first)?;
     // The other nodes crash at the last instant before the run settles.
-    let mut beginning = Beginning::new(first, Time::from_nanos(watched.settles.nanos() - 1), watched);
-    beginning.software = software;
+    let beginning = Beginning::new(first, Time::from_nanos(watched.settles.nanos() - 1), watched);
     let may_fail = |probe: &&'p Plan| {
         let (watched, _) = beginning.go_on(|mut world| {
             world.go_on_as(probe);
@@ -121,10 +115,11 @@ impl Observer for Watched {
 mod tests {
     use super::*;
     use crate::hunt::scout::Scout;
-    use crate::hunt::timeout_probe::tested;
+    use crate::liveness_bounds::owed_recovery::Tested;
     use crate::run::beginning::tests::{plans, records};
     use crate::run::one::watch;
     use crate::seeds::some_of;
+    use crate::timers::Timers;
 
     #[test]
     fn probes_of_quorums_go_on_from_one_beginning_as_by_their_own_plans() {
@@ -132,7 +127,7 @@ mod tests {
         for plan in plans("profiles/quick") {
             let mut scout = Scout::new(&plan, Judges::new(&plan), None).until_the_end();
             watch(&plan, plan.seed, &mut scout, &Options::default()).expect("no panic");
-            let tested = tested(plan.cluster.implementation, None);
+            let tested = Tested { timers: Timers::Drawn, bound: None };
             let (quorums, _) = scout.probes.of_disarray(&plan, tested, 0).unwrap_or_default();
             let [first, .., last] = quorums.as_slice() else { continue };
             let settles = first.settle.expect("a probe settles").from;

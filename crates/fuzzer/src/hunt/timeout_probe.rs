@@ -1,17 +1,17 @@
 //! Measures the election timeouts of software that does not come with Squall.
 
-use crate::liveness_bounds::owed_recovery::Tested;
 use crate::run::one::{Options, watch};
 use crate::timers::{SETTINGS, Timeouts, Timers};
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Implementation, Plan};
+use squall_core::plan::{Guest, Implementation, Plan};
 use squall_core::replica::Role;
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_language::adapters::{SharedSoftware, command_in};
+use squall_language::adapters::command_in;
 use squall_language::scenario;
 use std::num::NonZeroU64;
+use std::ptr;
 use std::sync::{Mutex, PoisonError};
 
 /// The cluster that is measured.
@@ -31,48 +31,46 @@ const MOST_EVENTS_OF_PROCESS: u64 = 20_000;
 const SHORTEST: Duration = Duration::from_millis(1);
 
 /// The software that was measured. The results depend on nothing else.
-static MEASURED: Mutex<Vec<(Implementation, Option<SharedSoftware>, Tested)>> = Mutex::new(Vec::new());
+static MEASURED: Mutex<Vec<(&'static Guest, Timers)>> = Mutex::new(Vec::new());
 
-/// What is known of this software, or else of the implementation.
-pub(crate) fn tested(implementation: Implementation, software: Option<SharedSoftware>) -> Tested {
-    if software.is_none() && !matches!(implementation, Implementation::Guest(_)) {
-        return Tested { is_foreign: false, timers: Timers::Drawn, bound: None };
-    }
-    let is_same = |other: Option<SharedSoftware>| match (software, other) {
-        (Some(one), Some(other)) => std::ptr::eq(one, other),
-        (one, other) => one.is_none() && other.is_none(),
-    };
+/// The election timeouts of an implementation. A guest is measured at the first call.
+pub(crate) fn timers_of(implementation: Implementation) -> Timers {
+    let Implementation::Guest(guest) = implementation else { return Timers::Drawn };
+
+    // All software that is handed in has the same name, so only the address tells it apart.
     let mut measured = MEASURED.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some((.., tested)) = measured.iter().find(|it| it.0 == implementation && is_same(it.1)) {
-        return *tested;
+    if let Some((_, timers)) = measured.iter().find(|(known, _)| ptr::eq(*known, guest)) {
+        return *timers;
     }
+
     let (mut plan, _) = scenario::read(SCENARIO).expect("a scenario");
     plan.cluster.implementation = implementation;
-    let is_process = command_in(implementation.name()).is_some();
+    let is_process = command_in(guest.name).is_some();
     plan.events = NonZeroU64::new(if is_process { MOST_EVENTS_OF_PROCESS } else { MOST_EVENTS });
-    let tested = Tested { is_foreign: true, timers: timers(plan, software), bound: None };
-    measured.push((implementation, software, tested));
-    tested
+
+    let timers = measure(plan);
+    measured.push((guest, timers));
+    timers
 }
 
 /// Measures the timers: nodes start without links, and each campaigns once its timeout is over.
-fn timers(mut plan: Plan, software: Option<SharedSoftware>) -> Timers {
+fn measure(mut plan: Plan) -> Timers {
     plan.network.default.loss = Rate::ONE;
     let mut under = |setting| {
         (plan.cluster.raft.heartbeat, plan.cluster.raft.election_timeout) = setting;
-        first_campaigns(&plan, software)
+        first_campaigns(&plan)
     };
     let seen = under(SETTINGS[0]).and_then(|short| Some([short, under(SETTINGS[1])?]));
     seen.map_or(Timers::Unknown, Timers::measured)
 }
 
 /// The earliest and the latest time at which a node first campaigned; `None` if in some run none did.
-fn first_campaigns(plan: &Plan, software: Option<SharedSoftware>) -> Option<Timeouts> {
+fn first_campaigns(plan: &Plan) -> Option<Timeouts> {
     let mut times = Vec::new();
     for seed in 0..SEEDS {
         let mut seen = Campaigns { waiting: plan.cluster.members().all(), times: Vec::new() };
         // A panic shows in the hunt too.
-        let _ = watch(plan, seed, &mut seen, &Options::over(software));
+        let _ = watch(plan, seed, &mut seen, &Options::default());
         seen.times.retain(|time| *time >= SHORTEST);
         if seen.times.is_empty() {
             return None;

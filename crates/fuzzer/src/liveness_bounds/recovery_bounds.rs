@@ -38,8 +38,6 @@ const HEARTBEATS_PER_TIMEOUT: u64 = 3;
 /// What is known about the software under test.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Tested {
-    /// Whether it does not come with Squall.
-    pub(crate) is_foreign: bool,
     /// Whether it uses the election timeouts that a run draws, or which others.
     pub(crate) timers: Timers,
     /// The user's bound for a leader, if any.
@@ -60,7 +58,7 @@ pub(super) struct Bounds {
 impl Bounds {
     /// The bounds for a run of this plan, or the reason why it does not even owe a leader.
     pub(super) fn new(plan: &Plan, tested: Tested) -> Result<Self, Exemption> {
-        if let Some(exemption) = exemption_by_faults(plan, tested) {
+        if let Some(exemption) = exemption_by_faults(plan) {
             return Err(exemption);
         }
 
@@ -88,7 +86,7 @@ pub(super) fn with_real_timers(plan: &Plan, timers: Timers) -> Plan {
 }
 
 /// The reason, if any, why the faults of a plan may leave a correct Raft without a leader for good.
-fn exemption_by_faults(plan: &Plan, tested: Tested) -> Option<Exemption> {
+fn exemption_by_faults(plan: &Plan) -> Option<Exemption> {
     if plan.settle.is_none_or(|settle| settle.core != Core::All) {
         return Some(Exemption::Core);
     }
@@ -103,15 +101,15 @@ fn exemption_by_faults(plan: &Plan, tested: Tested) -> Option<Exemption> {
     }
 
     // The campaigns of a removed server may restart the timers of all others before these end.
-    if may_be_disturbed(plan) && may_restart_timers(plan, tested) {
+    if may_be_disturbed(plan) && may_restart_timers(plan) {
         return Some(Exemption::RemovedServers);
     }
     None
 }
 
 /// Whether a node may restart its election timer when it sees a later term. In raft-rs it does.
-fn may_restart_timers(plan: &Plan, tested: Tested) -> bool {
-    tested.is_foreign || plan.cluster.implementation == Implementation::RaftRs
+const fn may_restart_timers(plan: &Plan) -> bool {
+    matches!(plan.cluster.implementation, Implementation::RaftRs | Implementation::Guest(_))
 }
 
 /// Estimates the steps of recovery for one plan.
@@ -135,7 +133,7 @@ impl<'a> Estimator<'a> {
         let mut timing = Timing::new(plan, &serving);
         if tested.timers != Timers::Drawn {
             timing = timing.with_unknown_options(plan);
-        } else if may_restart_timers(plan, tested) {
+        } else if may_restart_timers(plan) {
             timing = timing.with_restarted_timers(plan);
         }
 
@@ -212,7 +210,7 @@ impl<'a> Estimator<'a> {
         let finding_leader = attempts * failed_attempt + load.longest_gap;
 
         // Unknown software may search a follower's log one entry at a time.
-        if self.tested.is_foreign {
+        if self.plan.cluster.implementation.is_guest() {
             finding_leader + catch_up::search_entry_by_entry(&self.timing, load).min(self.longest_wait)
         } else {
             finding_leader

@@ -3,11 +3,10 @@
 
 use super::panics::{Panicked, contain};
 use squall_core::plan::Plan;
-use squall_core::replica::Software;
 use squall_core::time::Time;
 use squall_core::trace::{FaultSource, Observer};
 use squall_core::world::World;
-use squall_language::adapters::{self, SharedSoftware};
+use squall_language::adapters;
 use std::cell::OnceCell;
 
 /// A world with any observer.
@@ -19,8 +18,6 @@ pub(crate) struct Beginning<'p, O> {
     pub(crate) until: Time,
     /// The observer before the first record.
     observer: O,
-    /// The software of the nodes, instead of the one that the plan names.
-    pub(crate) software: Option<SharedSoftware>,
     /// The faults that hit nothing from some time on.
     pub(crate) left_out: Vec<(FaultSource, Time)>,
     /// The world and the observer at its end; `None` if the world can't be copied.
@@ -30,7 +27,7 @@ pub(crate) struct Beginning<'p, O> {
 impl<'p, O: Observer + Clone> Beginning<'p, O> {
     /// All events before `until`. Nothing is simulated yet.
     pub(crate) const fn new(plan: &'p Plan, until: Time, observer: O) -> Self {
-        Self { plan, until, observer, software: None, left_out: Vec::new(), reached: OnceCell::new() }
+        Self { plan, until, observer, left_out: Vec::new(), reached: OnceCell::new() }
     }
 
     /// Lets `rest` go on from the end of the beginning. Returns an observer that has seen the whole run.
@@ -66,10 +63,7 @@ impl<'p, O: Observer + Clone> Beginning<'p, O> {
     }
 
     fn start<'o>(&self, observer: &'o mut dyn Observer) -> Running<'p, 'o> {
-        let software: &dyn Software = match self.software {
-            Some(own) => own,
-            None => adapters::of(self.plan.cluster.implementation),
-        };
+        let software = adapters::of(self.plan.cluster.implementation);
         let mut world = World::new(self.plan, software, self.plan.seed, observer);
         world.skip_digest();
         self.left_out.iter().for_each(|(source, from)| world.leave_out(*source, *from));

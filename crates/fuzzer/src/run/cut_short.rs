@@ -24,12 +24,12 @@ pub(crate) fn applies_to(plan: &Plan) -> bool {
 }
 
 /// A scenario that ends just after the plan has broken a rule, with its report.
-pub(crate) fn finding(plan: &Plan, failure: &Failure, options: &Options) -> (Plan, Report) {
+pub(crate) fn finding(plan: &Plan, failure: &Failure) -> (Plan, Report) {
     let with_report = |plan: Plan| {
-        let report = Run::new(&plan).with_options(options).judge().report();
+        let report = Run::new(&plan).judge().report();
         (plan, report)
     };
-    let short = script_until(plan, failure.at + AFTERMATH, options).map(with_report);
+    let short = script_until(plan, failure.at + AFTERMATH).map(with_report);
 
     // Some rules are judged later than the time that they name, and need the whole run. But the short one may
     // fail by another rule, since harm in its aftermath outweighs a wrong step.
@@ -41,10 +41,10 @@ pub(crate) fn finding(plan: &Plan, failure: &Failure, options: &Options) -> (Pla
 }
 
 /// The beginning of a plan's run as a scenario; `None` if that is not valid.
-fn script_until(plan: &Plan, end: Time, options: &Options) -> Option<Plan> {
+fn script_until(plan: &Plan, end: Time) -> Option<Plan> {
     // After a panic, the faults up to there are all that is needed.
     let mut faults = Resolver::default();
-    let _ = watch(plan, plan.seed, &mut faults, &Options { until: Some(end), ..options.again() });
+    let _ = watch(plan, plan.seed, &mut faults, &Options { until: Some(end), ..Options::default() });
 
     let mut script = faults.script(plan, plan.seed);
     script.duration = end.since(Time::ZERO).min(plan.duration);

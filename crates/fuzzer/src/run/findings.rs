@@ -1,13 +1,12 @@
 //! Runs for finding failures: each is judged and written down as a script.
 
 use super::judged::Run;
-use super::one::Options;
 use crate::script::resolve::Resolver;
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;
 use squall_judges::report::{Judges, Report};
-use squall_language::scenario;
+use squall_language::scenario::{self, Errors};
 
 /// A judged run with its script.
 #[derive(Debug)]
@@ -22,13 +21,8 @@ pub struct Finding {
 
 /// Runs a plan with its seed, judges it and writes it down as a script.
 pub fn find(plan: &Plan) -> Finding {
-    find_with(plan, &Options::default())
-}
-
-/// [`find`] with options.
-pub fn find_with(plan: &Plan, options: &Options) -> Finding {
     let mut resolver = Resolver::default();
-    let run = Run::new(plan).with_options(options).observed_by(&mut resolver).judge_with(Judges::new(plan));
+    let run = Run::new(plan).observed_by(&mut resolver).judge_with(Judges::new(plan));
     let report = run.with_evidence().report();
     Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
 }
@@ -37,28 +31,22 @@ pub fn find_with(plan: &Plan, options: &Options) -> Finding {
 /// run that fails is made again to write it down as a script, because most don't fail. Any failure counts;
 /// [`attempts_like`](super::shrink_attempts::attempts_like) also compares the cause of a failed expectation.
 pub fn attempt(plan: &Plan) -> Trial {
-    attempt_with(plan, &Options::default())
+    judged_attempt(plan).0
 }
 
-/// [`attempt`] with options.
-pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
-    judged_attempt(plan, options).0
-}
-
-/// [`attempt_with`], with the judges of the run and its bare report, which has no digest.
-pub(crate) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, Judges) {
+/// [`attempt`], with the judges of the run and its bare report, which has no digest.
+pub(crate) fn judged_attempt(plan: &Plan) -> (Trial, Report, Judges) {
     // A run with expectations is long, and likely to fail again: a second run would cost more than observing
     // the first.
     let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
     let judges = Judges::new(plan).stopping_at_violation(true);
-    let run = Run::new(plan).with_options(options).without_digest();
+    let run = Run::new(plan).without_digest();
     let run = run.maybe_observed_by(resolver.as_mut()).judge_with(judges);
     let report = run.bare_report();
 
     let failed = Failure::of(&report).filter(|_| is_scenario(plan));
-    let failed = failed.map(|failure| {
-        (failure, resolver.map_or_else(|| script(plan, options), |it| it.script(plan, plan.seed)))
-    });
+    let failed = failed
+        .map(|failure| (failure, resolver.map_or_else(|| script(plan), |it| it.script(plan, plan.seed))));
     (Trial { failed, events: report.events }, report, run.judges)
 }
 
@@ -69,10 +57,10 @@ pub fn fails(plan: &Plan) -> Option<Failure> {
 }
 
 /// The run of a plan up to its first violation as a script.
-fn script(plan: &Plan, options: &Options) -> Plan {
+fn script(plan: &Plan) -> Plan {
     let mut resolver = Resolver::default();
     let judges = Judges::new(plan).stopping_at_violation(true);
-    Run::new(plan).with_options(options).without_digest().observed_by(&mut resolver).judge_with(judges);
+    Run::new(plan).without_digest().observed_by(&mut resolver).judge_with(judges);
     resolver.script(plan, plan.seed)
 }
 
@@ -81,7 +69,7 @@ fn script(plan: &Plan, options: &Options) -> Plan {
 /// # Errors
 /// What is wrong with the script, if that is not enough.
 pub fn statable(mut script: Plan) -> Result<Plan, String> {
-    let errors = |script: &Plan| scenario::read(&scenario::write(script)).err();
+    let errors = |script: &Plan| read_back(script).err();
     if errors(&script).is_some() {
         let all = std::mem::take(&mut script.expectations);
         if errors(&script).is_none() {
@@ -101,9 +89,15 @@ pub fn statable(mut script: Plan) -> Result<Plan, String> {
 
 /// Whether a plan is a valid scenario that reads back as written.
 fn is_scenario(plan: &Plan) -> bool {
-    let Ok((mut read, _)) = scenario::read(&scenario::write(plan)) else { return false };
+    let Ok(mut read) = read_back(plan) else { return false };
 
     // The writer marks each operation that is certain to be refused. No run depends on that mark.
     read.faults.iter_mut().zip(&plan.faults).for_each(|(read, planned)| read.refused = planned.refused);
     read == *plan
+}
+
+/// Writes a plan and reads it again. It keeps its software, which a file can't name if it was handed in.
+fn read_back(plan: &Plan) -> Result<Plan, Errors> {
+    let (read, _warnings) = scenario::read_for(&scenario::write(plan), Some(plan.cluster.implementation))?;
+    Ok(read)
 }

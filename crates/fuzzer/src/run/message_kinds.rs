@@ -1,6 +1,7 @@
 //! The names of the kinds of messages.
 
-use squall_language::adapters::{self, SharedSoftware};
+use squall_core::plan::Implementation;
+use squall_language::adapters;
 
 /// The name of a kind of message, between nodes or between clients and nodes.
 pub fn kind_name(kind: u8) -> &'static str {
@@ -15,9 +16,10 @@ pub fn kind_name(kind: u8) -> &'static str {
     }
 }
 
-/// The name of a kind of message if the nodes run other software, which names its own kinds.
-pub fn kind_name_in(software: Option<SharedSoftware>, kind: u8) -> &'static str {
-    let own = software.map_or("unknown", |software| software.kind_name(kind));
+/// The name of a kind of message in a run of this implementation. Software that is handed in
+/// names its own kinds.
+pub(crate) fn kind_name_in(implementation: Implementation, kind: u8) -> &'static str {
+    let own = adapters::handed_in(implementation).map_or("unknown", |software| software.kind_name(kind));
     if own == "unknown" { kind_name(kind) } else { own }
 }
 

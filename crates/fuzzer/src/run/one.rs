@@ -16,7 +16,7 @@ use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
     WriteAudit,
 };
-use squall_language::adapters::{self, SharedSoftware};
+use squall_language::adapters;
 use std::num::NonZeroU64;
 
 /// Options of a run besides its plan and seed.
@@ -28,20 +28,12 @@ pub struct Options {
     pub disturbance: Option<Duration>,
     /// Ends the run at this time, if that is before the plan's end.
     pub until: Option<Time>,
-    /// The software of the nodes, instead of the one that the plan names. Unlike
-    /// [`Run::over`](crate::runner::Run::over), this accepts a plan that asks for what the software lacks.
-    pub software: Option<SharedSoftware>,
 }
 
 impl Options {
-    /// The default options, with this software if any is given.
-    pub(crate) fn over(software: Option<SharedSoftware>) -> Self {
-        Self { software, ..Self::default() }
-    }
-
     /// Options for repeating the run without showing progress.
     pub(crate) fn again(&self) -> Self {
-        Self { progress: None, disturbance: self.disturbance, until: self.until, software: self.software }
+        Self { progress: None, disturbance: self.disturbance, until: self.until }
     }
 }
 
@@ -77,10 +69,7 @@ pub(super) fn run_until_decided<O: Observer>(
     is_decided: &mut dyn FnMut(&O, Time) -> bool,
 ) -> Result<End, Panicked> {
     let ended = contain(|| {
-        let software: &dyn Software = match options.software {
-            Some(own) => own,
-            None => adapters::of(plan.cluster.implementation),
-        };
+        let software = adapters::of(plan.cluster.implementation);
         let mut world = World::new(plan, software, seed, observer);
         if !has_digest {
             world.skip_digest();
@@ -125,12 +114,8 @@ pub fn watch(
 }
 
 /// [`watch`] with the plan's seed, for a run whose digest nobody reads.
-pub(crate) fn watch_without_digest(
-    plan: &Plan,
-    observer: &mut dyn Observer,
-    options: &Options,
-) -> Result<End, Panicked> {
-    run(plan, (plan.seed, false), observer, options)
+pub(crate) fn watch_without_digest(plan: &Plan, observer: &mut dyn Observer) -> Result<End, Panicked> {
+    run(plan, (plan.seed, false), observer, &Options::default())
 }
 
 /// Runs a plan and judges it. `others` observe the records too. Returns what a report needs to know about the

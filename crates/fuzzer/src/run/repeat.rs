@@ -71,9 +71,7 @@ pub(crate) fn keep_own_violation(first: Report, again: &mut Report) {
 
 /// Whether the runs of this plan are known to be deterministic.
 pub(crate) fn is_deterministic(plan: &Plan, options: &Options) -> bool {
-    plan.cluster.implementation == Implementation::Squall
-        && options.software.is_none()
-        && options.disturbance.is_none()
+    plan.cluster.implementation == Implementation::Squall && options.disturbance.is_none()
 }
 
 /// The first difference of two new runs within `most` records; `None` if there is none.
@@ -93,9 +91,10 @@ fn first_difference(plan: &Plan, most: u64, options: &(dyn Fn() -> Options + Syn
         let pairs = (0..most).map(|_| (ours.next(), theirs.next()));
         let (ours, theirs) =
             pairs.take_while(|pair| *pair != (None, None)).find(|(one, other)| one != other)?;
-        let software = options().software;
         let line = |record: Record| {
-            record.line(&|kind| super::message_kinds::kind_name_in(software, kind).to_owned())
+            record.line(&|kind| {
+                super::message_kinds::kind_name_in(plan.cluster.implementation, kind).to_owned()
+            })
         };
         Some(Difference { ours: ours.map(line), theirs: theirs.map(line) })
     })

@@ -31,14 +31,14 @@ const CONTROL_SEEDS: u64 = 3;
 /// If the script fails an expectation, a plan counts as failed only if it fails by about as much, for the
 /// same cause, and with a quorum if the script had one. If other software or a planted bug fails where
 /// Squall's Raft does not, that has to stay so.
-pub fn attempts_like<'a>(script: &Plan, options: &'a Options) -> impl FnMut(&Plan) -> Trial + use<'a> {
-    let (_, report, mut judges) = judged_attempt(script, options);
+pub fn attempts_like(script: &Plan) -> impl FnMut(&Plan) -> Trial + use<> {
+    let (_, report, mut judges) = judged_attempt(script);
     let is_harmful = does_harm(&report, &mut judges);
-    let original = Original::new(script, options, &report, &judges);
+    let original = Original::new(script, &report, &judges);
     move |plan| match &original {
-        Some(original) => original.attempt(plan, options),
+        Some(original) => original.attempt(plan),
         None => {
-            let (Trial { failed, events }, report, mut judges) = judged_attempt(plan, options);
+            let (Trial { failed, events }, report, mut judges) = judged_attempt(plan);
             Trial { failed: failed.filter(|_| !is_harmful || does_harm(&report, &mut judges)), events }
         }
     }
@@ -92,7 +92,7 @@ impl Features {
 
 impl Original {
     /// `None` if the script fails otherwise, or not at all.
-    fn new(script: &Plan, options: &Options, report: &Report, judges: &Judges) -> Option<Self> {
+    fn new(script: &Plan, report: &Report, judges: &Judges) -> Option<Self> {
         let signature = Signature::of(report)?;
         let expectation = report
             .expectations
@@ -100,11 +100,8 @@ impl Original {
             .find(|it| it.verdict == Judgement::Failed && signature.is_of(it))?
             .expectation;
         let likeness = likeness(script, report, judges, expectation)?;
-        let mut runs = Runs { plan: script, options, expectation, events: 0 };
-        let cluster = &script.cluster;
-        let is_reference = options.software.is_none()
-            && cluster.implementation == Implementation::Squall
-            && !script.breaks_raft();
+        let mut runs = Runs { plan: script, expectation, events: 0 };
+        let is_reference = script.cluster.implementation == Implementation::Squall && !script.breaks_raft();
         let reference_misses =
             if is_reference { CONTROL_SEEDS } else { runs.reference_misses(CONTROL_SEEDS) };
         let has_unchecked_demand = script.extras.demand.is_some() && reference_misses == CONTROL_SEEDS;
@@ -120,13 +117,13 @@ impl Original {
     }
 
     /// Runs a plan. The events of further runs are part of its cost.
-    fn attempt(&self, plan: &Plan, options: &Options) -> Trial {
+    fn attempt(&self, plan: &Plan) -> Trial {
         if self.presumed.is_some_and(|presumed| presumed != Features::of(plan)) {
             return Trial { failed: None, events: 0 };
         }
 
-        let (Trial { failed, events }, report, judges) = judged_attempt(plan, options);
-        let mut runs = Runs { plan, options, expectation: self.expectation, events };
+        let (Trial { failed, events }, report, judges) = judged_attempt(plan);
+        let mut runs = Runs { plan, expectation: self.expectation, events };
         let failed = failed.filter(|(failure, _)| {
             failure.signature == self.signature
                 && likeness(plan, &report, &judges, self.expectation)
@@ -158,7 +155,6 @@ fn likeness(plan: &Plan, report: &Report, judges: &Judges, expectation: Expectat
 /// Further runs of a plan that fails an expectation.
 struct Runs<'a> {
     plan: &'a Plan,
-    options: &'a Options,
     expectation: Expectation,
     /// Number of events of all runs.
     events: u64,
@@ -167,15 +163,14 @@ struct Runs<'a> {
 impl Runs<'_> {
     fn causes(&mut self, likeness: &Likeness) -> Causes {
         let mut probe = Probe::new(self.plan, likeness.period());
-        let end = watch(self.plan, self.plan.seed, &mut probe, &self.options.again());
+        let end = watch(self.plan, self.plan.seed, &mut probe, &Options::default());
         self.events += end.map_or(0, |end| end.events);
         probe.finish()
     }
 
     fn fails_calmly(&mut self) -> bool {
         self.plan.faults.is_empty()
-            || self.verdict(Plan { faults: Vec::new(), ..self.plan.clone() }, &self.options.again())
-                == Some(Judgement::Failed)
+            || self.verdict(Plan { faults: Vec::new(), ..self.plan.clone() }) == Some(Judgement::Failed)
     }
 
     /// The number of control seeds with which Squall's Raft misses the expectation. Counting ends above
@@ -186,7 +181,7 @@ impl Runs<'_> {
             let mut plan = Plan { seed: self.plan.seed.wrapping_add(offset), ..self.plan.clone() };
             plan.cluster.implementation = Implementation::Squall;
             plan.restore_raft();
-            let is_met = match self.verdict(plan, &Options::default()) {
+            let is_met = match self.verdict(plan) {
                 // With another seed the transfer may be disturbed, but then none has failed.
                 Some(Judgement::Waived) => matches!(self.expectation, Expectation::NoFailedTransfer { .. }),
                 verdict => verdict == Some(Judgement::Held),
@@ -200,9 +195,9 @@ impl Runs<'_> {
     }
 
     /// The verdict on the expectation in a control run.
-    fn verdict(&mut self, plan: Plan, options: &Options) -> Option<Judgement> {
+    fn verdict(&mut self, plan: Plan) -> Option<Judgement> {
         let plan = Plan { expectations: vec![self.expectation], ..plan };
-        let report = Run::new(&plan).with_options(options).without_digest().judge().bare_report();
+        let report = Run::new(&plan).without_digest().judge().bare_report();
         self.events += report.events;
         report.expectations.first().map(|expected| expected.verdict)
     }

@@ -12,6 +12,7 @@ use squall_core::time::Duration;
 use squall_core::trace::{Body, Note, Observer, Record};
 use squall_fuzzer::runner::{Options, Progress, watch};
 use squall_judges::report::format::wrap;
+use squall_language::adapters;
 
 /// The number of phases in the schedule.
 const PHASES: u64 = 7;
@@ -256,17 +257,18 @@ impl Seen {
         let phase = Duration::from_secs(seconds).nanos().to_string();
         let settings = [("stage", "trial"), ("phase", &phase), ("rivals", rivals), ("gentle", gentle)];
         let software = Guest::of(module.load(&settings)?, module.hash)?;
-        let options = Options { software: Some(Box::leak(Box::new(software))), ..Options::default() };
+        let implementation = adapters::hand_in(Box::leak(Box::new(software)));
 
         let scenario = format!(
             r#"(format: 1, name: "trial", duration: "{}s", cluster: (voters: 3),
                 network: (default: (latency: Constant("500us"))))"#,
             phases * seconds
         );
-        let (plan, _) = squall_language::scenario::read(&scenario).expect("a scenario");
+        let (mut plan, _) = squall_language::scenario::read(&scenario).expect("a scenario");
+        plan.cluster.implementation = implementation;
 
         let mut seen = Self::default();
-        if let Err(broken_off) = watch(&plan, seconds, &mut seen, &options) {
+        if let Err(broken_off) = watch(&plan, seconds, &mut seen, &Options::default()) {
             if broken_off.message.starts_with(EffectCheck::UNSUPPORTED) {
                 return Err(broken_off.message);
             }

@@ -129,15 +129,6 @@ pub fn lacked(plan: &Plan, software: &dyn Software) -> Vec<(&'static str, &'stat
     software.lacks().iter().copied().filter(|(switch, _)| is_asked(*switch)).collect()
 }
 
-/// Like [`restrict`], for software that the plan does not name.
-pub fn remove_lacked(plan: &mut Plan, software: &dyn Software) {
-    for row in ROWS {
-        if software.lacks().iter().any(|(switch, _)| *switch == row.switch) && !(row.asked)(plan).is_empty() {
-            (row.leave_out)(plan);
-        }
-    }
-}
-
 /// Checks the names in [`Software::lacks`].
 ///
 /// # Errors

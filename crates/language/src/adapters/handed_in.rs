@@ -31,7 +31,7 @@ pub fn hand_in(software: SharedSoftware) -> Implementation {
 }
 
 /// The software of an implementation that [`hand_in`] has returned.
-pub(crate) fn handed_in(implementation: Implementation) -> Option<SharedSoftware> {
+pub fn handed_in(implementation: Implementation) -> Option<SharedSoftware> {
     let Implementation::Guest(guest) = implementation else { return None };
     let all = ALL.read().unwrap_or_else(PoisonError::into_inner);
     all.iter().find(|(known, _)| ptr::eq(*known, guest)).map(|(_, software)| *software)

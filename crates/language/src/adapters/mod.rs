@@ -14,13 +14,8 @@ mod handed_in;
 mod registry;
 
 pub(crate) use expressible::restrict_at;
-pub use expressible::{
-    Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
-};
-pub use handed_in::hand_in;
-pub(crate) use handed_in::handed_in;
-/// The earlier name.
-pub use registry::SharedSoftware as Own;
+pub use expressible::{Place, Unexpressed, check_lacks, lacked, markdown, restrict, unexpressed};
+pub use handed_in::{hand_in, handed_in};
 pub use registry::{
     Guests, SharedSoftware, admit_go_package, admit_no_more_guests, admit_process, command_in, go_package_in,
     guest, invite, name_program, needs_command_line, program, usual,

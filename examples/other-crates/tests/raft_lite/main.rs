@@ -182,10 +182,8 @@ impl Node {
 
 #[test]
 fn a_power_cut_loses_acknowledged_writes() {
-    let (plan, _) = squall::scenario::read(include_str!("../../power-cut.ron")).expect("a scenario");
-    let options =
-        squall::runner::Options { software: Some(&RaftLite { waits_for_log: false }), ..Default::default() };
-    let checks = squall::runner::find_with(&plan, &options).report.checks;
+    let run = squall::Run::over(&RaftLite { waits_for_log: false }, include_str!("../../power-cut.ron"));
+    let checks = run.expect("a scenario").judge().report().checks;
     let check = checks.iter().find(|check| check.name == "acknowledged writes").expect("a rule");
     assert!(matches!(check.verdict, Verdict::Violated(_)), "{check:?}");
 }
