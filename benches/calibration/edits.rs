@@ -135,7 +135,7 @@ fn with_better_hardware(text: &str, stream: &mut Stream) -> String {
                 Duration::from_nanos(plan.cluster.cpu.cost_per_frame.nanos() / 2)
         },
         |plan| plan.network.clients.loss = Rate::default(),
-        |plan| plan.cluster.flush = Distribution::Constant(plan.cluster.flush.min()),
+        |plan| plan.cluster.disk.flush = Distribution::Constant(plan.cluster.disk.flush.min()),
         |plan| plan.network.default.loss = Rate::default(),
         |plan| plan.network.default.latency = Distribution::Constant(plan.network.default.latency.min()),
     ];

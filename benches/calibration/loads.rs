@@ -56,7 +56,7 @@ fn fails_often(row: RowId, testbed: &Testbed) -> bool {
     let mut seeds = (FURTHER_ROUND * testbed.seeds_per_round()..).filter(|seed| testbed.row_of(*seed) == row);
     let fails = |seed: &u64| {
         let mut plan = testbed.draw(*seed).plan;
-        plan.extras.clients_start = testbed.plan.extras.clients_start;
+        plan.change_clients(|clients| clients.start = testbed.plan.clients_start());
         Run::new(&plan).judge().bare_report().verdict >= RunVerdict::Expectation
     };
 

@@ -112,7 +112,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
         output.files.begin()?;
     }
 
-    match scenario.plan.extras.system {
+    match scenario.plan.cluster.system {
         Some(system) => advise_for_system(&scenario, system, arguments, output)?,
         None => advise_for_plain_raft(&scenario, arguments, output)?,
     }

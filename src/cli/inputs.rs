@@ -186,7 +186,7 @@ pub(super) fn one_run(
 
             let mut plan = hunt.hunter().plan(seed);
             name_after_profile(&mut plan, &profile.name, hunt.strategy, seed);
-            plan.extras.passes_untested = true;
+            plan.passes_untested = true;
             Ok(plan)
         }
         (Meant::Profile(_), None) => Err(Failure::bad_input(format!(

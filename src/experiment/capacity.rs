@@ -93,7 +93,7 @@ pub(crate) fn agreeing_with(runs: &[ServedLoad], estimate: u64) -> Option<u64> {
 /// Operations per second, to two digits. None without clients or costs, if probes would be too large or none
 /// is served, and for other software, whose runs may take far longer.
 pub(crate) fn capacity(plan: &Plan) -> Option<u64> {
-    let clients = plan.clients.as_ref().filter(|_| !plan.extras.only_requests)?;
+    let clients = plan.load()?;
     let costs = plan.machines().map(|machine| {
         machine.cpu.cost_per_frame.as_secs_f64() * f64::from(plan.cluster.nodes())
             + machine.cpu.cost_per_kib.as_secs_f64() * (f64::from(clients.value_bytes) / 1_024.0).max(0.25)
@@ -104,7 +104,7 @@ pub(crate) fn capacity(plan: &Plan) -> Option<u64> {
     }
     let full_inbox =
         f64::from(plan.cluster.cpu.inbox.get()) * cost_of_write / f64::from(plan.cluster.nodes());
-    let deadline = plan.extras.deadline.unwrap_or(PATIENCE);
+    let deadline = plan.deadline().unwrap_or(PATIENCE);
     let seconds = WAITS * full_inbox.min(clients.timeout.min(deadline).as_secs_f64());
 
     let calm = without_faults(plan);
@@ -125,7 +125,7 @@ pub(crate) fn capacity(plan: &Plan) -> Option<u64> {
 
 /// The operations per second that clients begin whether or not they are served.
 pub(crate) fn offered_rate(plan: &Plan) -> Option<u64> {
-    let clients = plan.clients.as_ref().filter(|_| !plan.extras.only_requests)?;
+    let clients = plan.load()?;
     let Arrival::OpenLoop { mean } = clients.arrival else { return None };
     Some((f64::from(clients.count) / mean.as_secs_f64()).round() as u64)
 }
@@ -139,12 +139,12 @@ fn with_two_digits(rate: f64) -> Option<u64> {
 
 fn without_faults(plan: &Plan) -> Plan {
     let mut calm = Plan { events: None, settle: None, ..plan.clone() };
-    calm.retain_storms(|_| false);
+    calm.storms.clear();
     calm.faults.clear();
     calm.names.clear();
     calm.expectations.clear();
-    calm.extras.premises.clear();
-    calm.extras.requests.clear();
+    calm.premises.clear();
+    calm.change_clients(|clients| clients.requests.clear());
     calm
 }
 
@@ -152,7 +152,7 @@ fn without_faults(plan: &Plan) -> Plan {
 fn first_leader(calm: &Plan) -> Option<Time> {
     let duration = calm.cluster.raft.election_timeout.1.saturating_mul(4);
     let mut idle = Plan { duration, ..calm.clone() };
-    idle.extras.clients_start = Time::ZERO + duration;
+    idle.change_clients(|clients| clients.start = Time::ZERO + duration);
 
     let calls =
         duration.as_secs_f64() / calm.cluster.raft.heartbeat.as_secs_f64() * f64::from(calm.cluster.nodes());
@@ -172,8 +172,8 @@ fn serves(calm: &Plan, first_leader: Time, rate: f64, seconds: f64) -> Option<bo
     let seconds = seconds.max(shortest).min(longest);
 
     // Clients that start before the first leader meet it with a backlog, of at most one timeout's operations.
-    let backlog = first_leader.since(calm.extras.clients_start).min(clients.timeout).min(time(longest));
-    probe.extras.clients_start = Time::from_nanos(first_leader.nanos() - backlog.nanos());
+    let backlog = first_leader.since(clients.start).min(clients.timeout).min(time(longest));
+    clients.start = Time::from_nanos(first_leader.nanos() - backlog.nanos());
 
     // Queues need time to settle, and the last operations to fail. The load lasts through both.
     let margin = PATIENCE.min(time(seconds / 4.0));
@@ -191,7 +191,7 @@ fn serves(calm: &Plan, first_leader: Time, rate: f64, seconds: f64) -> Option<bo
         return None;
     }
     let mut as_one_group = probe.clone();
-    as_one_group.extras.groups.clear();
+    as_one_group.change_clients(|clients| clients.groups.clear());
     let (_, service) =
         run.judges.metrics().account(end).availability_by_group(&as_one_group, judged).pop()?;
     Some(service.share_of_time() >= Some(SERVED_IN_PROBE))
@@ -202,7 +202,7 @@ fn round_trip(plan: &Plan) -> Duration {
     let links = plan.network.links.iter().map(|(_, _, link)| link).chain([&plan.network.default]);
     let one_way =
         links.map(|link| link.latency.min()).max().unwrap_or_default() + plan.network.clients.latency.min();
-    (one_way.saturating_mul(2) + plan.cluster.flush.min()).max(Duration::from_millis(5))
+    (one_way.saturating_mul(2) + plan.cluster.disk.flush.min()).max(Duration::from_millis(5))
 }
 
 #[cfg(test)]

@@ -70,7 +70,7 @@ impl Guarantees {
         let integrity = &plan.cluster.integrity;
         let has_safety_bug = plan.cluster.raft.bug.is_some_and(breaks_safety);
         let promises = [
-            (Guarantee::LogCheck, !plan.extras.raft.vote_ignores_logs),
+            (Guarantee::LogCheck, !plan.cluster.raft.quirks.vote_ignores_logs),
             (Guarantee::Checksums, *integrity != Integrity::Unchecked),
             (Guarantee::Authentication, matches!(integrity, Integrity::Keyed { .. })),
             (Guarantee::DurableWrites, !plan.can_lose_data()),
@@ -116,7 +116,7 @@ impl Guarantees {
 /// The name, the mix and the `local_reads` of each group of clients, and then of the clients in none.
 fn groups(plan: &Plan) -> Vec<(Option<&'static str>, Mix, bool)> {
     let Some(clients) = &plan.clients else { return Vec::new() };
-    let groups = plan.extras.groups.iter();
+    let groups = plan.groups().iter();
     let has_others = groups.clone().map(|group| group.count).sum::<u32>() < clients.count;
     let named =
         groups.map(|group| (Some(group.name.as_str()), group.mix.unwrap_or(clients.mix), group.local_reads));

@@ -188,7 +188,7 @@ impl Trial {
         let whole = Self::new(report, &service);
         let leaderless =
             report.elections.iter().map(|period| (period.from + period.vacant).since(period.from.max(start)));
-        let has_groups = !plan.extras.groups.is_empty();
+        let has_groups = !plan.groups().is_empty();
         Self {
             waiting: account.waiting_since(start, threshold).nanos(),
             worst_group: has_groups.then(|| account.worst_group_downtime(plan, start).nanos()),

@@ -35,7 +35,7 @@ pub(crate) fn text(
     let leader = look.view.leader.map_or_else(none, |leader| leader.to_string());
     grid.faint_first(vec!["effective leader".into(), leader]);
     let backing_off = judges.links_backing_off(time);
-    let tcp = plan.extras.transport.is_tcp().then_some(("TCP backing off", &backing_off));
+    let tcp = plan.network.transport.is_tcp().then_some(("TCP backing off", &backing_off));
     for (name, all) in
         [("links cut", &look.view.cut), ("links clogged", &look.view.clogged)].into_iter().chain(tcp)
     {

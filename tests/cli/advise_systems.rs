@@ -168,7 +168,7 @@ const FORMS: [(&str, &str, &str); 19] = [
 #[test]
 fn a_scenario_keeps_the_form_of_its_settings() {
     for (name, settings, pattern) in FORMS {
-        let patterns = common::plan(&imported(&[(name, settings)])).extras.written_as;
+        let patterns = common::plan(&imported(&[(name, settings)])).cluster.written_as;
         let (place, text) = patterns.last().and_then(|last| last.split_once('\n')).expect("a place");
         assert!(place.contains(name), "{settings}: {place}");
         assert_eq!(text, pattern, "{settings}");
@@ -284,9 +284,9 @@ fn a_small_change_is_one_step_in_which_clients_are_served() {
 #[test]
 fn tikv_is_read_by_its_version_and_apart_from_tiflash() {
     let plan = |name, settings| common::plan(&imported(&[(name, settings)]));
-    assert!(!plan("tikv.toml", "[raftstore]").cluster.blocking);
-    assert!(plan("tikv.toml", "[raftstore]\nstore-io-pool-size = 0").cluster.blocking);
-    assert!(plan("tidb.yaml", "spec:\n  version: v7.5.1\n  tikv: {replicas: 3}").cluster.blocking);
+    assert!(!plan("tikv.toml", "[raftstore]").cluster.disk.blocking);
+    assert!(plan("tikv.toml", "[raftstore]\nstore-io-pool-size = 0").cluster.disk.blocking);
+    assert!(plan("tidb.yaml", "spec:\n  version: v7.5.1\n  tikv: {replicas: 3}").cluster.disk.blocking);
 
     let both = "server_configs:\n  tiflash-learner:\n    raftstore.raft-heartbeat-ticks: 5\n  tikv: {a: b}";
     assert_eq!(plan("tiup.yaml", both).cluster.raft.heartbeat.to_string(), "2s");
@@ -360,8 +360,8 @@ fn the_servers_that_a_tool_does_not_start_are_taken_from_the_other_files() {
     let kubeadm = ("kubeadm.yaml", "kind: ClusterConfiguration\netcd: {external: {endpoints: [a]}}");
     let plan = common::plan(&imported(&[kubeadm, ("etcd.env", "ETCD_ELECTION_TIMEOUT=3000")]));
     assert_eq!(plan.cluster.raft.election_timeout.0.to_string(), "3s");
-    assert!(!plan.extras.written_as.is_empty());
-    assert!(plan.extras.written_as.iter().all(|pattern| pattern.contains("etcd.env")));
+    assert!(!plan.cluster.written_as.is_empty());
+    assert!(plan.cluster.written_as.iter().all(|pattern| pattern.contains("etcd.env")));
 }
 
 #[test]
@@ -377,8 +377,8 @@ fn a_service_and_the_file_that_it_mounts_are_one_member() {
     ]));
     assert_eq!(plan.cluster.voters, 2);
     assert_eq!(plan.cluster.raft.election_timeout.0.to_string(), "2s");
-    assert!(plan.extras.written_as.iter().any(|pattern| pattern.contains("a.hcl")));
-    assert!(plan.extras.written_as.iter().all(|pattern| !pattern.contains("client.hcl")));
+    assert!(plan.cluster.written_as.iter().any(|pattern| pattern.contains("a.hcl")));
+    assert!(plan.cluster.written_as.iter().all(|pattern| !pattern.contains("client.hcl")));
 
     let compose = "services: {a: {image: vault, command: server, volumes: [./a.hcl:/vault/config/a.hcl]}}";
     let scenario = imported(&[("compose.yml", compose), ("a.hcl", r#"storage "raft" { node_id = "a" }"#)]);

@@ -18,7 +18,7 @@ fn cluster(output: &Output) -> String {
         format!("{} {shortest}..{longest} {}", raft.heartbeat, raft.pre_vote)
     };
     let nodes =
-        plan.extras.nodes.keys().map(|node| format!(", {node} {}", timers(&plan.machine(*node).raft)));
+        plan.cluster.overrides.keys().map(|node| format!(", {node} {}", timers(&plan.machine(*node).raft)));
     format!("{} {}{}", plan.cluster.voters, timers(&plan.cluster.raft), nodes.collect::<String>())
 }
 
@@ -138,7 +138,7 @@ fn the_defaults_of_each_system_survive_a_crash() {
         let plan = common::plan(&stdout(&output));
         let word = format!(
             "(format: 1, name: \"a\", duration: \"1s\", cluster: (voters: 3, like: {:?}))",
-            plan.extras.system.expect("a system")
+            plan.cluster.system.expect("a system")
         );
         assert_eq!(common::plan(&word).cluster, plan.cluster, "the word alone brings the same defaults");
         let report = common::report(&plan, 1);
@@ -339,7 +339,10 @@ fn further_settings_of_etcd_have_their_counterparts() {
     let output =
         import("etcd --max-learners 2 --unsafe-no-fsync --snapshot-count 100 --strict-reconfig-check=false");
     let plan = common::plan(&stdout(&output));
-    assert_eq!((plan.extras.raft.max_learners, plan.extras.raft.unchecked_changes), (Some(2), true));
+    assert_eq!(
+        (plan.cluster.raft.quirks.max_learners, plan.cluster.raft.quirks.unchecked_changes),
+        (Some(2), true)
+    );
     assert_eq!(plan.cluster.raft.snapshot_every.map(u32::from), Some(10_000));
     assert!(matches!(plan.faults[0].action, squall_core::plan::Action::LoseFlush(_)));
 }

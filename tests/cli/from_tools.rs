@@ -20,7 +20,7 @@ fn outcome(settings: &str) -> String {
 
         let marks = ["# read by", "<election-", "multiplier>", "<raft-election-"];
         let is_shown = |pattern: &String| marks.iter().any(|mark| pattern.contains(mark));
-        lines.extend(plan.extras.written_as.into_iter().filter(is_shown));
+        lines.extend(plan.cluster.written_as.into_iter().filter(is_shown));
     }
     lines.join("\n").trim().replace(&file, "FILE")
 }

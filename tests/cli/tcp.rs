@@ -22,7 +22,7 @@ fn an_imported_scenario_uses_tcp() {
         &["--recipe", "rolling-upgrade"],
     ] {
         let text = stdout(&squall(["from", "--system", "etcd"].iter().chain(recipe)));
-        assert_eq!(plan(&text).extras.transport, Transport::Tcp, "{text}");
+        assert_eq!(plan(&text).network.transport, Transport::Tcp, "{text}");
     }
 }
 
@@ -59,7 +59,7 @@ fn a_finding_keeps_the_transport_of_its_profile() {
     let mut saved = std::fs::read_dir(out).expect("a folder").map(|entry| entry.expect("a file").path());
     let finding = saved.find(|path| path.extension().is_some_and(|it| it == "ron")).expect("a finding");
     let text = std::fs::read_to_string(&finding).expect("text");
-    assert_eq!(plan(&text).extras.transport, Transport::Tcp);
+    assert_eq!(plan(&text).network.transport, Transport::Tcp);
     assert_eq!(squall(["run", finding.to_str().expect("text")]).status.code(), Some(1));
 }
 

@@ -259,7 +259,9 @@ impl Software for EmptyAppends {
 #[test]
 fn software_without_heartbeats_recovers_from_open_breakers() {
     let profile = shipped("breakers");
-    assert!(hunt_over(&EmptyAppends, &profile, Strategy::Blind).hunter().plan(0).cluster.breaker.is_some());
+    assert!(
+        hunt_over(&EmptyAppends, &profile, Strategy::Blind).hunter().plan(0).cluster.rpc.breaker.is_some()
+    );
     assert!(first_failure(hunt_over(&EmptyAppends, &profile, Strategy::Blind), 20).is_none());
 }
 
@@ -391,8 +393,8 @@ fn a_voter_that_the_others_can_do_without_is_caught_by_a_bare_quorum() {
 
 #[test]
 fn a_follower_that_no_client_asks_is_asked_by_a_probe() {
-    let plan = found_by_probe(Deadlock::DropsReads, |plan| !plan.extras.requests.is_empty());
-    assert_eq!(plan.extras.requests.len(), 6);
+    let plan = found_by_probe(Deadlock::DropsReads, |plan| !plan.requests().is_empty());
+    assert_eq!(plan.requests().len(), 6);
 }
 
 #[test]

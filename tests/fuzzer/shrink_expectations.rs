@@ -53,7 +53,7 @@ fn a_handover_stays_a_handover() {
     assert!(matches!(&plan.faults[..], [one] if one.end != End::Never), "{text}");
     assert!(plan.cluster.voters == 3 && plan.duration <= Duration::from_secs(10), "{text}");
     let handover = report.elections.iter().find(|it| it.why.cause == Cause::HandedOver).expect("a handover");
-    assert!(plan.extras.clients_start < handover.from, "{text}");
+    assert!(plan.clients_start() < handover.from, "{text}");
     assert!(!lacks_quorum(&report), "{text}");
     let mut milder = plan;
     milder.expectations = scenario(

@@ -50,7 +50,7 @@ fn a_failure_mode_replays_with_its_software_and_passes_with_the_fix() {
 fn a_row_saved_with_a_library_still_models_the_system_with_squalls_raft() {
     let model = |text: &str| {
         let (plan, _) = read_for(text, Some(Implementation::Squall)).expect("a scenario");
-        (plan.cluster.raft, plan.extras.raft)
+        plan.cluster.raft
     };
     for cluster in ["like: Nomad", "like: Etcd", "like: Nomad, raft: (pre_vote: false)"] {
         let text = scenario(cluster);

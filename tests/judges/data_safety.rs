@@ -123,9 +123,7 @@ fn probed(seed: u64, aim: &Aim) -> Plan {
     drawn.expectations.clear();
     (drawn.found, drawn.cluster.raft.reads.by) = (None, ReadBy::Log);
 
-    let extras = &mut drawn.extras;
-    (extras.requests, extras.only_requests, extras.groups) = (probe.extras.requests, true, Vec::new());
-    (extras.allows_data_loss, extras.strict) = (false, Default::default());
+    (drawn.allows_data_loss, drawn.strict) = (false, Default::default());
 
     // Few drawn faults do harm by themselves. So some runs believe every message, and some hit every node.
     if !seed.is_multiple_of(3) {

@@ -68,7 +68,13 @@ fn storm(seed: u64) -> Plan {
                 at_most: Some(ms(9)),
                 during: span,
             },
-            Expectation::Downtime { clients, at_least: Some(ms(10)), at_most: Some(bound), during: span },
+            Expectation::Downtime {
+                clients,
+                only_writes: false,
+                at_least: Some(ms(10)),
+                at_most: Some(bound),
+                during: span,
+            },
             Expectation::Lag { node: None, at_least: Some(5), at_most: Some(draw(100)), during: span },
             Expectation::Count {
                 node: None,

@@ -55,7 +55,7 @@ fn the_checkers_do_not_see_which_bug_was_planted() {
         let plan = exhibit.plan().expect("a scenario");
         let mut tame = plan.clone();
         tame.cluster.raft.bug = None;
-        tame.extras.allows_data_loss = true;
+        tame.allows_data_loss = true;
         let (mut knowing, mut blind) = (Judges::new(&plan), Judges::new(&tame));
         let outcome = judge(&plan, &mut knowing, &mut [&mut blind], &Options::default());
         let verdicts =

@@ -99,6 +99,7 @@ pub(crate) fn options() -> Options {
         flow: Flow::default(),
         reads: Reads::default(),
         changes: Changes::default(),
+        quirks: Default::default(),
         bug: None,
     }
 }

@@ -38,15 +38,15 @@ fn single_settings_override_the_word() {
     let hands_over =
         |place: usize| matches!(usual.faults[place].action, Action::Stop { hand_over: true, .. });
     assert!(hands_over(0) && !hands_over(1));
-    assert!(usual.cluster.blocking && usual.cluster.raft.pre_vote && usual.extras.forwards);
+    assert!(usual.cluster.disk.blocking && usual.cluster.raft.pre_vote && usual.cluster.rpc.forward);
     let own = like(
         "Etcd",
         "raft: (pre_vote: false, max_inflight: None), disk: (blocking: false), nodes: [(node: 2, drift: 5)]",
         "",
     );
-    assert!(!own.cluster.blocking && !own.cluster.raft.pre_vote && own.cluster.raft.check_quorum);
+    assert!(!own.cluster.disk.blocking && !own.cluster.raft.pre_vote && own.cluster.raft.check_quorum);
     assert_eq!(own.cluster.raft.flow.max_inflight, None);
-    assert!(own.extras.nodes.is_empty(), "a node inherits from its cluster, not from the word");
+    assert!(own.cluster.overrides.is_empty(), "a node inherits from its cluster, not from the word");
     like("Consul", "", r#"faults: [(at: "1s", do: Configure(target: All, raft: (pre_vote: false)))]"#);
 }
 

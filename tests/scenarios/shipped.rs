@@ -169,7 +169,7 @@ fn every_expectation_could_fail() {
             &hunted,
             &slow,
             &|plan| plan.cluster.first_leader = Some(NodeId(2)),
-            &|plan| plan.cluster.blocking = false,
+            &|plan| plan.cluster.disk.blocking = false,
             &|plan| read_by(plan, ReadBy::Index),
             &|plan| read_by(plan, ReadBy::Local),
             &|plan| plan.cluster.integrity = Integrity::Unchecked,
@@ -200,7 +200,7 @@ fn without_its_bug_a_scenario_violates_nothing() {
         if plan.cluster.raft.bug.take().is_some() {
             planted += 1;
             plan.expectations.clear();
-            plan.extras.allows_data_loss = plan.can_lose_data();
+            plan.allows_data_loss = plan.can_lose_data();
             assert_eq!(report(&plan).verdict, RunVerdict::Pass, "{name}");
         }
     }

@@ -100,7 +100,7 @@ fn a_storm_follows_each_event_that_it_does_not_ignore() {
 
 #[test]
 fn triggers_are_written_back_and_resolve_to_a_script_of_the_same_run() {
-    let mut stormy = eventful(
+    let stormy = eventful(
         r#"(when: On(event: VoteGranted, nth: 3), spread: "1ms", for: "5ms", do: Pause(EventPeer))"#,
         r#"(every: Constant("2s"), for: Constant("1ms"), do: Mute(Random)),
            (on: Sent(Entries), after: Uniform("0ms", "5ms"), every: Constant("1s"), for: Constant("400ms"), do: Clog(cut: ["event_peer>event_node"]))"#,
@@ -111,7 +111,4 @@ fn triggers_are_written_back_and_resolve_to_a_script_of_the_same_run() {
     let script = resolver.script(&stormy, 1);
     assert!(script.faults.len() > 10);
     assert_eq!(run(&script, 1, &mut ()).digest, digest);
-    let second = stormy.storms[1].clone();
-    stormy.retain_storms(|storm| *storm == second);
-    assert!(stormy.extras.storm_triggers.keys().eq(&[0]));
 }

@@ -5,14 +5,14 @@ use squall_judges::report::{Judgement, Report};
 
 /// The plan with a demand, such as "a leader has to be elected".
 pub(crate) fn with_demand(mut plan: Plan, demand: &str) -> Plan {
-    plan.extras.demand = Some(demand.to_owned());
+    plan.demand = Some(demand.to_owned());
     plan
 }
 
 /// Makes the failed expectation of a random run its demand, unless it has one already.
 pub(crate) fn state_failed(plan: &mut Plan, report: &Report) {
     let failed = report.expectations.iter().find(|expected| expected.verdict == Judgement::Failed);
-    let Some(failed) = failed.filter(|_| plan.extras.demand.is_none()) else { return };
+    let Some(failed) = failed.filter(|_| plan.demand.is_none()) else { return };
 
     let words = match failed.expectation {
         Expectation::LeaderWithin { .. } => "after the faults a leader has to be elected",
@@ -25,5 +25,5 @@ pub(crate) fn state_failed(plan: &mut Plan, report: &Report) {
         Expectation::NoLeaderWithoutQuorum { .. } => "a leader that hears no quorum has to step down",
         _ => &failed.text,
     };
-    plan.extras.demand = Some(words.to_owned());
+    plan.demand = Some(words.to_owned());
 }

@@ -277,7 +277,7 @@ impl Sheet {
             facts: recorder.facts.within(plan, &extent),
             clients: plan.clients.as_ref().map_or(0, |clients| clients.count),
             inboxes: inboxes(plan),
-            requests: plan.extras.requests.iter().map(|request| request.at.nanos()).collect(),
+            requests: plan.requests().iter().map(|request| request.at.nanos()).collect(),
             election_timeout: (least.nanos(), most.nanos()),
             record_kinds: KINDS,
             message_kinds: (0..=u8::MAX).map(runner::kind_name).collect(),

@@ -111,7 +111,7 @@ impl Batch {
     /// A summary without runs, for a plan from this file with these seeds.
     pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
         let implementation = plan.cluster.implementation;
-        let deadline = plan.extras.deadline.unwrap_or(PATIENCE);
+        let deadline = plan.deadline().unwrap_or(PATIENCE);
         Self {
             scenario: plan.name.clone(),
             file,

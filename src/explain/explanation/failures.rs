@@ -219,7 +219,13 @@ mod tests {
             (Span::Between(from, to), Moment::At(from), Duration::from_millis(millis(300)));
         plan.expectations = vec![
             Expectation::Availability { at_least: Some(Rate::ONE), at_most: None, during },
-            Expectation::Downtime { clients: None, at_least: None, at_most: Some(soon), during },
+            Expectation::Downtime {
+                clients: None,
+                only_writes: false,
+                at_least: None,
+                at_most: Some(soon),
+                during,
+            },
             Expectation::Latency {
                 clients: None,
                 thousandths: 99_000,

@@ -78,7 +78,7 @@ pub(super) fn tried(
     // After a failure most measures drop out at once, which leaves more seeds for the others.
     let usual_seeds = if goal.must_pass { USUAL_SEEDS } else { affordable_runs * 3 / 4 / runs_per_seed };
     let seeds = asked_seeds.unwrap_or(usual_seeds.clamp(FEWEST_SEEDS, USUAL_SEEDS));
-    let part = if plan.extras.system.is_some() { PART_FOR_ROLLOUTS } else { u64::MAX };
+    let part = if plan.cluster.system.is_some() { PART_FOR_ROLLOUTS } else { u64::MAX };
     let racing = &runner.within(runner.budget.keeping_one_in(part));
     let (race, mut runs) = try_all(Request { plan, goal, seeds, runner: racing }, report)?;
     let load_divisor = runs.thinning.map_or(1, |thinning| thinning.divisor);

@@ -281,8 +281,12 @@ fn result(tested: &Tested, claim: &[Period<'_>]) -> (String, Style) {
 fn snapshots(plan: &Plan, report: &Report, node: NodeId, period: &Period<'_>) -> Option<String> {
     let lag = &report.lags[period.place];
     let is_unblamed = period.blame.faults().next().is_none() && report.counters.snapshots_taken > 0;
-    let bytes =
-        plan.extras.raft.snapshot_bytes.filter(|_| lag.snapshots + lag.snapshots_sent > 0 || is_unblamed)?;
+    let bytes = plan
+        .cluster
+        .raft
+        .quirks
+        .snapshot_bytes
+        .filter(|_| lag.snapshots + lag.snapshots_sent > 0 || is_unblamed)?;
 
     // The snapshot crosses the link from the last leader, which may have a bandwidth of its own.
     let leader =

@@ -48,13 +48,13 @@ struct Elections {
 impl Forecast {
     /// Whether the metrics have syncs to make one from.
     pub(crate) const fn is_possible(incident: &Incident<'_>) -> bool {
-        incident.plan.extras.measured_flushes.is_some()
+        incident.plan.cluster.disk.measured.is_some()
     }
 
     /// `None` if the trials were interrupted, or none [is possible](Self::is_possible).
     pub(crate) fn new(incident: &Incident<'_>, seeds: &Range<u64>, runner: &Runner) -> Option<Self> {
         let plan = &incident.plan;
-        let all = plan.extras.measured_flushes.as_ref()?;
+        let all = plan.cluster.disk.measured.as_ref()?;
 
         // Simulated trials show how likely a stall of each length deposes the leader. They are made once, and
         // then weighted with how often each member's syncs take that long.

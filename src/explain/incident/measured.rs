@@ -40,7 +40,7 @@ pub(super) fn flushes(members: &[&Metrics]) -> Option<MeasuredFlushes> {
     // Three members that were each measured for an hour count as one disk that was measured for three.
     let all_seconds: f64 = members.iter().copied().map(seconds).sum();
     let period = Duration::from_secs(all_seconds.round().clamp(1.0, MOST_SECONDS) as u64);
-    Some(MeasuredFlushes::new(period, Histogram::new(buckets)?))
+    Some(MeasuredFlushes { over: period, histogram: Histogram::new(buckets)? })
 }
 
 /// The upper bounds of a member's buckets, with an assumed one for the last; `None` if it has no bounds.

@@ -111,7 +111,7 @@ impl<'a> Assessor<'a> {
         }
 
         // Rare stalls are the risk of shorter timeouts, and decide the timers of any real system.
-        let system = self.original.extras.system;
+        let system = self.original.cluster.system;
         let is_shorter = Setting::of(changed).least < Setting::of(self.original).least;
         let rests_on_stalls = timers.is_some() && (is_shorter || system.is_some());
 

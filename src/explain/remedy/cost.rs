@@ -134,7 +134,7 @@ impl Cost {
         // Other clusters may halve theirs, since even the timers of the Raft paper don't stand the usual
         // stalls.
         let shortest_usual =
-            if plan.extras.system.is_some() { old_least.nanos() } else { old_least.nanos() / 2 };
+            if plan.cluster.system.is_some() { old_least.nanos() } else { old_least.nanos() / 2 };
         let is_fragile =
             least.nanos() < shortest_usual && estimate_for(plan, least, USUAL_STALLS) > TOLERATED;
         let burden = if is_fragile { Burden::Tolerance } else { Burden::Risk };

@@ -258,11 +258,11 @@ impl TableReport<'_> {
         if !goal.limits_outages() {
             remarks.push("Outages of any length pass. To limit them, add `Downtime` to `expect`.".into());
         }
-        if let Some(deadline) = self.testbed.plan.extras.deadline {
+        if let Some(deadline) = self.testbed.plan.deadline() {
             remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
         }
-        let extras = &self.testbed.plan.extras;
-        if let Some(system) = extras.system.filter(|_| !extras.transport.is_tcp()) {
+        let plan = &self.testbed.plan;
+        if let Some(system) = plan.cluster.system.filter(|_| !plan.network.transport.is_tcp()) {
             remarks.push(format!(
                 "{} uses TCP, but your file does not. For realistic loss and corruption, write `network: (transport: Tcp)`.",
                 system.name()

@@ -376,7 +376,7 @@ impl<'a> TableReport<'a> {
 
 /// The failures that these rows say nothing about, and the parts of an imported cluster that no run has.
 fn all_not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
-    let unsimulated = spelling::unsimulated(&testbed.scenario.extras.written_as);
+    let unsimulated = spelling::unsimulated(&testbed.scenario.cluster.written_as);
     let mut all = not_tested(testbed, rows);
     all.extend(unsimulated.map(|name| NotTested { name, needs: "a test on your real cluster".into() }));
     all

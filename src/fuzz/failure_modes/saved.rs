@@ -57,7 +57,7 @@ impl Origin {
             version: testbed.plan.cluster.implementation.version(),
             text: testbed.text.clone(),
             has_clients: testbed.plan.clients.is_some(),
-            deadline_ns: testbed.plan.extras.deadline.map(Duration::nanos),
+            deadline_ns: testbed.plan.deadline().map(Duration::nanos),
             recover_within_ns: testbed.recover_within.map(Duration::nanos),
         }
     }
@@ -212,7 +212,7 @@ impl SavedTable {
     /// Whether the clients of another table offer the same load, as far as both tell.
     pub(super) fn has_load_of(&self, other: &Self) -> bool {
         let load = |testbed: &Testbed| {
-            let mut groups = Vec::from_iter(testbed.plan.extras.groups.iter().map(|group| group.count));
+            let mut groups = Vec::from_iter(testbed.plan.groups().iter().map(|group| group.count));
             groups.sort_unstable();
             testbed.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
         };

@@ -59,7 +59,7 @@ fn saved_runs_keep_their_sites_and_distances() {
             assert_eq!(mode.worst_run.network, original.network);
 
             // Each run has the groups in an order of its own.
-            let (groups, expected) = (&mode.worst_run.extras.groups, &original.extras.groups);
+            let (groups, expected) = (mode.worst_run.groups(), original.groups());
             assert!(groups.len() == expected.len() && expected.iter().all(|group| groups.contains(group)));
         }
     }

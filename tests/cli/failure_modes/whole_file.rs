@@ -131,7 +131,7 @@ fn the_first_leader_is_any_of_its_equals_and_the_groups_come_in_any_order() {
 
     let runs = drawn(plain, r#"(name: "a", count: 1), (name: "b", count: 1)"#);
     assert_eq!(
-        BTreeSet::from_iter(runs.iter().map(|plan| plan.extras.groups[0].name.as_str())),
+        BTreeSet::from_iter(runs.iter().map(|plan| plan.groups()[0].name.as_str())),
         ["a", "b"].into()
     );
 }

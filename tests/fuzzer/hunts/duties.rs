@@ -66,7 +66,7 @@ fn an_option_that_is_ignored_breaks_its_rule_at_the_first_step() {
         assert_eq!(failure.signature.rule(), Some(rule), "{software:?}");
         assert_eq!(Failure::of(&replayed(&plan, software)), Some(failure), "{software:?}");
 
-        plan.extras.strict.options = false;
+        plan.strict.options = false;
         assert_ne!(replayed(&plan, software).verdict, RunVerdict::Safety, "{software:?}");
     }
 }

@@ -57,7 +57,7 @@ fn learned_plans_stay_within_the_profile() {
         assert!(plan.actions().all(is_allowed), "{plan:?}");
         assert!(plan.storms.iter().all(|storm| is_within(storm.length.max(), 30, 400)), "{plan:?}");
         branches += usize::from(is_branch);
-        aimed_storms += plan.extras.storm_triggers.len();
+        aimed_storms += plan.storm_triggers().count();
     }
     assert!(branches > 0 && aimed_storms > 0, "{branches} branches, {aimed_storms} aimed storms");
 }

@@ -42,10 +42,10 @@ fn no_scenario_from_the_schema_accuses_a_correct_raft() {
 fn accusation(text: &str) -> Option<String> {
     let with_contracts = || {
         let mut plan = plan(text);
-        plan.extras.strict.defences = true;
+        plan.strict.defences = true;
 
         // A loss is no accusation of Raft where the faults break its assumptions.
-        plan.extras.allows_data_loss = plan.can_lose_data();
+        plan.allows_data_loss = plan.can_lose_data();
         extended_report(&plan).report
     };
     let Ok(report) = std::panic::catch_unwind(with_contracts) else {

@@ -102,14 +102,13 @@ pub(super) static IGNORES_UNKNOWN_CANDIDATES: Lawful =
 
 impl Software for Lawful {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        let (mut options, mut quirks) = (boot.options.clone(), Quirks::default());
+        let mut options = Options { quirks: Quirks::default(), ..boot.options.clone() };
         (self.options)(&mut options);
-        (self.quirks)(&mut quirks);
+        (self.quirks)(&mut options.quirks);
 
         let neighbour =
             boot.recovered.genesis.and_then(|members| members.all().iter().find(|id| *id > boot.id));
-        let mut raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
-        raft.vary(quirks);
+        let raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
         Ok(Box::new(Node { raft, habit: self.habit, neighbour, collected: Vec::new() }))
     }
 

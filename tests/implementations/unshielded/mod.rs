@@ -88,6 +88,6 @@ fn only_squalls_own_server_drops_late_replies() {
 #[test]
 fn about_half_of_the_random_runs_skip_the_role_checks() {
     let profile = crate::hunt::shipped("default");
-    let skipping = (0..400).filter(|seed| draw(&profile, *seed).extras.skip_role_checks).count();
+    let skipping = (0..400).filter(|seed| draw(&profile, *seed).cluster.rpc.skip_role_checks).count();
     assert!((160..240).contains(&skipping), "{skipping}");
 }

@@ -5,7 +5,7 @@ use super::service::History;
 use crate::common::{self, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use crate::fuzzer::innocents::drafts::{aims, draw};
-use squall_core::plan::{Expectation, GroupName, Moment, Plan, Span};
+use squall_core::plan::{Expectation, Moment, Plan, Span};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{Options, judge};
@@ -71,21 +71,17 @@ fn expect_service(plan: &mut Plan, seed: u64) -> Range<u64> {
     let at_most = Some(within);
     let at_least = Rate::new(1.0 - 0.5_f64.powi(1 + draw(8) as i32));
     let thousandths = 1 + draw(100_000) as u32;
-    let clients = plan.extras.groups.first().map(|group| group.name);
+    let clients = plan.groups().first().map(|group| group.name);
 
-    plan.extras.deadline = (draw(2) == 0).then(|| Duration::from_millis(1 << draw(12)));
+    let deadline = (draw(2) == 0).then(|| Duration::from_millis(1 << draw(12)));
+    plan.change_clients(|clients| clients.deadline = deadline);
     plan.found = None;
-    plan.extras.premises.clear();
+    plan.premises.clear();
     plan.expectations = vec![
         Expectation::Availability { at_least, at_most: None, during },
         Expectation::Latency { clients, thousandths, at_least: None, at_most, during },
-        Expectation::Downtime { clients, at_least: None, at_most, during },
-        Expectation::Downtime {
-            clients: Some(GroupName::writes_of(clients)),
-            at_least: None,
-            at_most,
-            during,
-        },
+        Expectation::Downtime { clients, only_writes: false, at_least: None, at_most, during },
+        Expectation::Downtime { clients, only_writes: true, at_least: None, at_most, during },
         Expectation::Returns { within, after: Moment::At(from), to: None },
     ];
     plan.expectations.extend(clients.map(|clients| Expectation::AvailabilityFor {

@@ -100,7 +100,7 @@ impl<'a> History<'a> {
 
     fn think(&self) -> Option<u64> {
         match self.plan.clients.as_ref()?.arrival {
-            Arrival::ClosedLoop { think } if !self.plan.extras.only_requests => Some(think.nanos()),
+            Arrival::ClosedLoop { think } if self.plan.load().is_some() => Some(think.nanos()),
             _ => None,
         }
     }
@@ -110,8 +110,7 @@ impl<'a> History<'a> {
     }
 
     fn of_group(&self, name: Option<&str>) -> Self {
-        let groups =
-            self.plan.extras.grouped_clients().map(|(client, group)| (client.0, group.name.as_str()));
+        let groups = self.plan.grouped_clients().map(|(client, group)| (client.0, group.name.as_str()));
         let groups: BTreeMap<u32, &str> = groups.collect();
         self.only(|it| groups.get(&it.client).copied() == name)
     }
@@ -122,7 +121,7 @@ impl<'a> History<'a> {
     }
 
     fn each_group(&self) -> Vec<Self> {
-        let names = self.plan.extras.groups.iter().map(|group| Some(group.name.as_str()));
+        let names = self.plan.groups().iter().map(|group| Some(group.name.as_str()));
         names.chain([None]).map(|name| self.of_group(name)).filter(|it| !it.operations.is_empty()).collect()
     }
 
@@ -284,7 +283,7 @@ impl<'a> History<'a> {
 
     /// The time in a period for which the one client of these operations was down.
     fn time_down(&self, period: &Range<u64>) -> u64 {
-        let deadline = self.plan.extras.deadline.map_or(SECOND, Duration::nanos);
+        let deadline = self.plan.deadline().map_or(SECOND, Duration::nanos);
         let is_bad = |it: &Operation| it.outcome == Outcome::Failed || it.took() > deadline;
         let decided = self.only(|it| it.is_done() || is_bad(it)).operations;
 

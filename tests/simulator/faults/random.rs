@@ -121,7 +121,7 @@ impl Draw {
         let every = Distribution::Exponential { min: Duration::ZERO, mean, max: mean.saturating_mul(20) };
         let length = Distribution::Uniform(ms(0), self.duration(900));
         let during = (at(from), at(from + 1 + self.below(3_000)));
-        Storm { during, every, length, action: self.action(voters) }
+        Storm { during, trigger: None, every, length, action: self.action(voters) }
     }
 }
 
@@ -142,7 +142,7 @@ fn anything(seed: u64) -> Plan {
     plan.faults = (0..draw.below(6) as u32).map(|place| draw.fault(voters, place)).collect();
     plan.storms = (0..draw.below(4)).map(|_| draw.storm(voters)).collect();
     plan.settle = (draw.below(2) == 0).then_some(Settle::at(at(5_000)));
-    plan.cluster.blocking = draw.below(4) == 0;
+    plan.cluster.disk.blocking = draw.below(4) == 0;
     plan.cluster.cpu = match draw.below(3) {
         0 => Cpu::FREE,
         kind => draw.cpu(kind == 1),

@@ -24,7 +24,7 @@ use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, Record
 use crate::net::{Payload, Slot, Wire};
 use crate::plan::{Arrival, ClientGroup, Clients, Request};
 use crate::replica::{Function, System};
-use crate::rng::{Rate, Stream, below, exponential};
+use crate::rng::{Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::{Duration, Time};
@@ -85,10 +85,6 @@ pub struct Client<'p> {
     group: Option<&'p ClientGroup>,
     /// The current members, if it discovers them.
     pub(crate) members: Option<NodeSet>,
-    /// The share of its puts that delete their key instead.
-    deletes: Rate,
-    /// Whether it asks another node when the leader is busy.
-    leaves_busy: bool,
     stream: Stream,
     /// The node that it takes for the leader.
     leader: NodeId,
@@ -134,8 +130,7 @@ impl<'p> Client<'p> {
             overdue: Vec::new(),
             group: None,
             members: None,
-            deletes: Rate::ZERO,
-            leaves_busy: false,
+
             stream,
             leader,
             silent: None,
@@ -145,22 +140,15 @@ impl<'p> Client<'p> {
             calls: IdMap::default(),
             session: SessionState::default(),
             seen: IdMap::default(),
-            timers: vec![(Time::ZERO + first, Timer::Arrival)],
+            timers: if model.only_requests {
+                Vec::new()
+            } else {
+                vec![(model.start + first, Timer::Arrival)]
+            },
             retries: RetryPolicy::new(model, nodes),
             last_return: None,
             request: Vec::new(),
         }
-    }
-
-    /// Delays its first operation, as if the run began at this time.
-    pub(crate) fn starting_at(mut self, start: Time) -> Self {
-        self.timers.iter_mut().for_each(|(time, _)| *time = start + time.since(Time::ZERO));
-        self
-    }
-
-    /// Lets it begin only the operations that the plan lists.
-    pub(crate) fn cancel_arrivals(&mut self) {
-        self.timers.clear();
     }
 
     /// Makes it a member of a group. The clients of a group begin with its nodes in turn.
@@ -179,11 +167,6 @@ impl<'p> Client<'p> {
 
     fn may_ask(&self, node: NodeId) -> bool {
         self.own_nodes().is_none_or(|nodes| nodes.contains(node))
-    }
-
-    /// Says which share of its puts are deletes, and whether it leaves a busy leader.
-    pub(crate) fn with_habits(self, deletes: Rate, leaves_busy: bool) -> Self {
-        Self { deletes, leaves_busy, ..self }
     }
 
     /// Makes it a client of this system, which starts with this number of voters and this minimum election
@@ -280,7 +263,7 @@ impl<'p> Client<'p> {
         let key = below(key, u64::from(self.model.keys)) as u32;
         let value = operation.0;
         // The high half of the word decides the kind.
-        let deletes = self.deletes.hits(kind.rotate_left(32));
+        let deletes = self.model.deletes.hits(kind.rotate_left(32));
         match below(kind, mix.put + mix.get + mix.cas) {
             kind if kind < mix.put && deletes => Operation::Delete { key },
             kind if kind < mix.put => Operation::Put { key, value },
@@ -412,7 +395,7 @@ impl<'p> Client<'p> {
                 self.wait_at(errand, from, wire);
             }
             (_, Reply::NotLeader { hint }) => self.follow_hint(errand, from, hint, wire),
-            (_, Reply::Busy) if self.leaves_busy => self.follow_hint(errand, from, None, wire),
+            (_, Reply::Busy) if self.model.leave_busy => self.follow_hint(errand, from, None, wire),
             (_, Reply::Busy) => {
                 self.note_put_off(from, wire);
                 wire.stimulus(self.id, refusal(errand, None));

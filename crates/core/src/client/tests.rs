@@ -57,25 +57,15 @@ impl Bench {
 
 fn model() -> Clients {
     let ms = Duration::from_millis;
-    Clients {
-        count: 1,
-        arrival: Arrival::ClosedLoop { think: ms(10) },
-        mix: crate::plan::Mix { put: 1 << 32, get: 0, cas: 0 },
-        keys: 1,
-        value_bytes: 8,
-        timeout: ms(500),
-        backoff: Backoff {
-            base: ms(20),
-            cap: ms(100),
-            jitter: Jitter::NoJitter,
-            after_silence: false,
-            attempts: None,
-            budget: None,
-        },
-        retry_after: None,
-        sessions: None,
-        breaker: None,
-    }
+    let backoff = Backoff {
+        base: ms(20),
+        cap: ms(100),
+        jitter: Jitter::NoJitter,
+        after_silence: false,
+        attempts: None,
+        budget: None,
+    };
+    Clients::plain(Arrival::ClosedLoop { think: ms(10) }, ms(500), backoff)
 }
 
 const OPERATION: OperationId = OperationId(1);

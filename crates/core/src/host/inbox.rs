@@ -108,7 +108,7 @@ impl Host {
     #[cold]
     pub(super) fn end_blocking<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         self.cpu.iter_mut().for_each(|cpu| cpu.end_flush());
-        let is_real = self.settings.as_ref().is_some_and(|own| own.variations.system.is_some());
+        let is_real = self.settings.as_ref().is_some_and(|own| own.options.quirks.system.is_some());
         if is_real && self.is_blocking(setup) {
             self.group = self.cpu.as_ref().map_or(0, |cpu| cpu.waiting());
         }

@@ -1,10 +1,10 @@
-//! The settings of a node in a plan that has extras.
+//! The settings of a node that needs more than the shared [`Setup`].
 
 use super::forwarding::Forwarding;
 use super::process::Process;
 use super::{Host, Setup};
 use crate::ids::Address;
-use crate::replica::{Class, Options, Quirks, Traffic};
+use crate::replica::{Class, Options, Traffic};
 use crate::rng::Rate;
 use crate::time::Time;
 
@@ -12,7 +12,7 @@ use crate::time::Time;
 #[derive(Clone)]
 pub(crate) struct Settings {
     pub(crate) options: Options,
-    pub(crate) variations: Quirks,
+
     pub(crate) torn: Rate,
     pub(crate) blocking: bool,
     pub(crate) serial_calls: bool,
@@ -28,12 +28,11 @@ pub(crate) struct Settings {
 impl Settings {
     /// The bytes that each chunk of a snapshot stands for; 0 if only its own.
     fn chunk_bytes(&self) -> u32 {
-        self.variations.snapshot_bytes.unwrap_or(0).min(self.options.snapshot_chunk.get().into()) as u32
+        self.options.quirks.snapshot_bytes.unwrap_or(0).min(self.options.snapshot_chunk.get().into()) as u32
     }
 
     /// Sets up a process that has just booted.
     pub(super) fn apply_to(&self, process: &mut Process) {
-        process.replica.vary(self.variations);
         process.chunk_bytes = self.chunk_bytes();
         process.send_queue = self.send_queue;
         process.checks_roles &= !self.skip_role_checks;
@@ -54,7 +53,7 @@ impl Host {
     pub(crate) fn reconfigure(&mut self, settings: Settings, now: Time) {
         if let Some(process) = &mut self.process {
             process.chunk_bytes = settings.chunk_bytes();
-            process.replica.vary(settings.variations);
+
             process.replica.reconfigure(self.clock.local_time(now), &settings.options, &mut self.effects);
         }
         self.configure(settings);

@@ -101,7 +101,7 @@ impl Network {
             links: Vec::new(),
             interruptions: 0,
             frame_faults,
-            transport: plan.extras.transport,
+            transport: plan.network.transport,
             last_arrivals: Vec::new(),
         };
         network.links.resize_with(nodes * nodes + 2 * nodes * clients, Link::default);
@@ -113,7 +113,7 @@ impl Network {
             network.links[at].model = u32::try_from(network.models.len()).expect("few models");
             network.models.push(model.clone());
         }
-        if plan.extras.groups.iter().any(|group| group.beside.is_some()) {
+        if plan.groups().iter().any(|group| group.beside.is_some()) {
             network.place_clients(plan);
         }
         network
@@ -130,7 +130,7 @@ impl Network {
         for from in nodes() {
             for to in nodes().filter(|to| *to != from) {
                 let model = first + self.link(from.into(), to.into()).model;
-                for (from, to) in plan.extras.client_links_along(from, to, NodeSet::EMPTY) {
+                for (from, to) in plan.client_links_along(from, to, NodeSet::EMPTY) {
                     self.link_mut(from, to).model = model;
                 }
             }

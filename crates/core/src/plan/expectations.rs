@@ -106,8 +106,10 @@ pub enum Expectation {
     },
     /// The longest time in the span in which clients asked and no operation succeeded.
     Downtime {
-        /// The operations that count; `None` for all. [`group`](Self::group) gives their group of clients.
+        /// The group of clients whose operations count; `None` for all clients.
         clients: Option<GroupName>,
+        /// Whether only writes count.
+        only_writes: bool,
         /// At least this time.
         at_least: Option<Duration>,
         /// At most this time.
@@ -178,8 +180,7 @@ impl Expectation {
     /// The group of clients that it is restricted to, if any.
     pub const fn group(self) -> Option<GroupName> {
         match self {
-            Self::Latency { clients, .. } => clients,
-            Self::Downtime { clients: Some(clients), .. } => clients.whole_group(),
+            Self::Latency { clients, .. } | Self::Downtime { clients, .. } => clients,
             Self::AvailabilityFor { clients, .. } => Some(clients),
             _ => None,
         }
@@ -227,7 +228,7 @@ impl Expectation {
 
     /// Whether it leaves reads out.
     pub const fn counts_only_writes(self) -> bool {
-        matches!(self, Self::Downtime { clients: Some(clients), .. } if clients.is_only_writes())
+        matches!(self, Self::Downtime { only_writes: true, .. })
     }
 
     /// The event that it is about, if any.

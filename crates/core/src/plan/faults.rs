@@ -1,7 +1,7 @@
 //! Scripted faults and storms of random ones: when they begin and end.
 
 use super::action::Action;
-use super::triggers::Trigger;
+use super::triggers::{StormTrigger, Trigger};
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::replica::NodeState;
 use crate::rng::Distribution;
@@ -96,6 +96,8 @@ pub enum Milestone {
 pub struct Storm {
     /// The period in which faults begin. The first one begins one interval after its start.
     pub during: (Time, Time),
+    /// What each fault waits for; `None` if they come at random times.
+    pub trigger: Option<StormTrigger>,
     /// The time between the beginnings of two faults.
     pub every: Distribution,
     /// The length of each fault. Some may last longer than the storm.

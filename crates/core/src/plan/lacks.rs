@@ -10,7 +10,6 @@ use std::fmt;
 
 /// Why a fault or a defence can have no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Lack {
     /// The reason.
     pub why: &'static str,
@@ -45,7 +44,7 @@ impl Lack {
             Action::OperatorAt(_) if !plan.actions().any(is_request_of_operator) => {
                 ("the operator asks for nothing", "add a `Transfer` or a membership change during this fault")
             }
-            Action::Duplicate { .. } | Action::Replay { .. } if plan.extras.transport.is_tcp() => (
+            Action::Duplicate { .. } | Action::Replay { .. } if plan.network.transport.is_tcp() => (
                 "TCP discards copies, so no node sees them",
                 "remove this fault, or write `transport: Datagrams`",
             ),
@@ -84,8 +83,8 @@ fn has_limited_capacity(plan: &Plan) -> bool {
     plan.machines().any(|machine| machine.has_inbox())
         || plan.link_models().any(|link| link.bandwidth.is_some())
         || plan.cluster.raft.flow != Flow::default()
-        || plan.extras.serial_calls
-        || plan.extras.send_queue.is_some()
+        || plan.cluster.rpc.serial
+        || plan.cluster.rpc.send_queue.is_some()
         || plan.takes_snapshots()
         || plan.actions().any(sets_limit)
 }

@@ -150,7 +150,12 @@ impl Plan {
                 Milestone::On { event, state, .. } => Some((event, state)),
                 _ => None,
             });
-        scripted.chain(self.extras.storm_triggers.values().map(|it| (it.event, it.state)))
+        scripted.chain(self.storm_triggers().map(|trigger| (trigger.event, trigger.state)))
+    }
+
+    /// The triggers of the storms that have one.
+    pub fn storm_triggers(&self) -> impl Iterator<Item = &StormTrigger> {
+        self.storms.iter().filter_map(|storm| storm.trigger.as_ref())
     }
 
     /// The events that its faults and storms wait for.

@@ -1,7 +1,7 @@
 //! Settings of Raft that change during a run.
 
 use super::{Action, Plan};
-use crate::replica::{Options, Quirks};
+use crate::replica::Options;
 
 /// New values for some settings of Raft.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -10,24 +10,22 @@ pub struct Tuning {
     pub names: Vec<&'static str>,
     /// Their values. The other fields don't count.
     pub options: Options,
-    /// Likewise.
-    pub variations: Quirks,
 }
 
-/// Lists the settings that can change: of the options, of their `flow`, and of the variations.
+/// Lists the settings that can change: of the options, of their `flow`, and of their `quirks`.
 macro_rules! tunable {
-    ($($option:ident),*; $($flow:ident),*; $($variation:ident),*) => {
+    ($($option:ident),*; $($flow:ident),*; $($quirk:ident),*) => {
         impl Tuning {
             /// The settings that can change. Nodes, clients and checkers have to agree on the others.
-            pub const NAMES: &[&str] = &[$(stringify!($option),)* $(stringify!($flow),)* $(stringify!($variation)),*];
+            pub const NAMES: &[&str] = &[$(stringify!($option),)* $(stringify!($flow),)* $(stringify!($quirk)),*];
 
             /// Overwrites the settings that it names.
-            pub fn apply(&self, options: &mut Options, variations: &mut Quirks) {
+            pub fn apply(&self, options: &mut Options) {
                 for name in &self.names {
                     match *name {
                         $(stringify!($option) => options.$option = self.options.$option,)*
                         $(stringify!($flow) => options.flow.$flow = self.options.flow.$flow,)*
-                        $(stringify!($variation) => variations.$variation = self.variations.$variation,)*
+                        $(stringify!($quirk) => options.quirks.$quirk = self.options.quirks.$quirk,)*
                         _ => {}
                     }
                 }
@@ -49,10 +47,10 @@ tunable! {
 
 impl Plan {
     /// The cluster's settings with these changes.
-    pub fn tuned(&self, tuning: &Tuning) -> (Options, Quirks) {
-        let (mut options, mut variations) = (self.cluster.raft.clone(), self.extras.raft);
-        tuning.apply(&mut options, &mut variations);
-        (options, variations)
+    pub fn tuned(&self, tuning: &Tuning) -> Options {
+        let mut options = self.cluster.raft.clone();
+        tuning.apply(&mut options);
+        options
     }
 
     /// Whether a node may take a snapshot.
@@ -64,7 +62,7 @@ impl Plan {
     /// The options of each node at the start, and the cluster's under each `Configure`.
     pub fn all_options(&self) -> impl Iterator<Item = Options> {
         let tuned = self.actions().filter_map(|action| match action {
-            Action::Configure { raft, .. } => Some(self.tuned(raft).0),
+            Action::Configure { raft, .. } => Some(self.tuned(raft)),
             _ => None,
         });
         self.machines().map(|machine| machine.raft).chain(tuned)

@@ -18,7 +18,7 @@ impl Raft {
     /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10).
     /// After a split vote this happens again, with a new timeout.
     pub(super) fn campaign(&mut self, is_transfer: bool, out: &mut Effects) {
-        quirk!(self.quirks.is_witness => return self.restart_timer());
+        quirk!(self.options.quirks.is_witness => return self.restart_timer());
         let Some(term) = self.term.0.checked_add(1) else {
             // The last of all terms: only forged messages bring a server here. Nobody can be elected after
             // it.

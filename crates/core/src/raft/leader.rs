@@ -230,7 +230,7 @@ impl Raft {
         if reached <= self.commit {
             return;
         }
-        quirk!(self.quirks.wait_for_own_disk => let reached = reached.min(self.counted));
+        quirk!(self.options.quirks.wait_for_own_disk => let reached = reached.min(self.counted));
         let is_own = self.log.term_at(reached) == Some(self.term);
         planted!(self, CommitOldTermByCount => let is_own = true);
         if reached > self.commit && is_own {

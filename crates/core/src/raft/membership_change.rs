@@ -90,7 +90,7 @@ impl Raft {
         }
         let after = members_after(members, change)?;
         quirk!(Some(why) = self.stricter_refusal(members, change, after) => return Err(why));
-        quirk!(self.quirks.unchecked_changes => return Ok(()));
+        quirk!(self.options.quirks.unchecked_changes => return Ok(()));
         quirk!(self.lacks_quorum_to_add(members, change) => return Err(NoChange::NoQuorum));
         self.check_live_quorum(change, after)
     }
@@ -244,7 +244,7 @@ impl Raft {
         if self.transfer.is_some() {
             return;
         }
-        quirk!(self.quirks.demote_old_voters => let members = self.with_old_voters_as_learners(members));
+        quirk!(self.options.quirks.demote_old_voters => let members = self.with_old_voters_as_learners(members));
         let index = self.append_membership_entry(members, out);
         self.memberships.named.push(Membership { index, members });
         let before = self.update_members(out);

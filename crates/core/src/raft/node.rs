@@ -15,8 +15,7 @@ use super::window::Limits;
 use super::writes::Writes;
 use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::replica::{
-    Boot, Effect, Effects, HardState, Input, Options, Order, Quirks, Refusal, Replica, Role, Status,
-    Unrecoverable,
+    Boot, Effect, Effects, HardState, Input, Options, Order, Refusal, Replica, Role, Status, Unrecoverable,
 };
 use crate::rng::Stream;
 use crate::time::{Duration, LocalTime};
@@ -40,7 +39,6 @@ pub struct Raft {
     pub(super) memberships: Memberships,
     pub(super) peers: Peers,
     pub(super) options: Options,
-    pub(super) quirks: Quirks,
     pub(super) priority: u32,
     pub(super) stream: Stream,
 
@@ -118,7 +116,6 @@ impl Raft {
             peers: Peers::new(memberships.in_force.members.all().iter(), id),
             memberships,
             options: options.clone(),
-            quirks: Quirks::default(),
             priority,
             stream,
             term,
@@ -150,7 +147,7 @@ impl Raft {
             reads: Reads::new(now),
         };
         raft.draw_timeout();
-        raft.restart_timer();
+        raft.start_first_timer();
         if is_first {
             raft.election_due = now + Duration::from_nanos(1);
         }
@@ -181,7 +178,7 @@ impl Raft {
         if place.is_none() && (!message.is_request() || from == self.id) {
             return;
         }
-        quirk!(self.quirks.ignore_unknown_candidates && self.is_unknown_candidate(from, &message) => return);
+        quirk!(self.options.quirks.ignore_unknown_candidates && self.is_unknown_candidate(from, &message) => return);
         if let Message::RequestVote(request) = &message
             && let Some(why) = self.reason_to_ignore_request(from, request)
         {
@@ -393,11 +390,6 @@ impl Replica for Raft {
 
     fn copy(&self) -> Option<Box<dyn Replica>> {
         Some(Box::new(self.clone()))
-    }
-
-    fn vary(&mut self, quirks: Quirks) {
-        self.quirks = quirks;
-        self.draw_phase_of_ticks();
     }
 
     fn reconfigure(&mut self, now: LocalTime, options: &Options, out: &mut Effects) {

@@ -36,7 +36,7 @@ impl Raft {
             Some(VoteRefusal::TermPast)
         } else {
             let by_log = self.log_refusal(&vote);
-            quirk!(self.quirks.pre_vote_ignores_logs => let by_log = unless_log_behind(by_log));
+            quirk!(self.options.quirks.pre_vote_ignores_logs => let by_log = unless_log_behind(by_log));
             by_log.or_else(|| self.reason_to_keep_leader(from))
         };
         if let Some(why) = refusal {

@@ -155,7 +155,7 @@ impl Raft {
     #[cold]
     pub(super) fn read(&mut self, request: RequestId, out: &mut Effects) {
         let leads = self.role == Role::Leader;
-        quirk!(self.quirks.is_witness => return refuse_read(request, self.leader, out));
+        quirk!(self.options.quirks.is_witness => return refuse_read(request, self.leader, out));
         quirk!(self.pauses_service() => return out.push(Effect::Refuse { request, reason: Refusal::Busy }));
         if !(leads || self.options.reads.at_followers) {
             return refuse_read(request, self.leader, out);
@@ -382,7 +382,7 @@ impl Raft {
     fn lease_length(&self) -> Duration {
         planted!(self, LeaseIgnoresDrift => return self.options.election_timeout.0);
         let length = lease_within(&self.options);
-        quirk!(Some(most) = self.quirks.max_lease => let length = length.min(most));
+        quirk!(Some(most) = self.options.quirks.max_lease => let length = length.min(most));
         length
     }
 

@@ -11,23 +11,29 @@ impl Raft {
         self.timeout = self.options.draw_timeout(&mut self.stream);
     }
 
+    /// Starts the election timer of a server that boots.
+    pub(super) fn start_first_timer(&mut self) {
+        self.election_due = self.now + self.timeout.max(Duration::from_nanos(1));
+        quirk!(self.options.quirks.system.is_some() => self.draw_phase_of_ticks());
+    }
+
     /// Restarts the election timer.
     #[inline]
     pub(super) fn restart_timer(&mut self) {
         self.election_due = self.now + self.timeout.max(Duration::from_nanos(1));
-        quirk!(self.quirks.system.is_some() => self.align_with_ticks());
+        quirk!(self.options.quirks.system.is_some() => self.align_with_ticks());
     }
 
     /// Puts the next election off, after a message from the leader or a vote for another server.
     #[inline]
     pub(super) fn postpone_election(&mut self, was_follower: bool) {
-        quirk!(self.quirks.system.is_some() && self.polls_after_contact(was_follower) => return);
+        quirk!(self.options.quirks.system.is_some() && self.polls_after_contact(was_follower) => return);
         self.restart_timer();
     }
 
     /// Starts the timer after which a candidate or pre-candidate tries again.
     pub(super) fn start_candidate_timer(&mut self) {
-        quirk!(Some(range) = self.quirks.candidate_timeout => return self.start_timer_within(range));
+        quirk!(Some(range) = self.options.quirks.candidate_timeout => return self.start_timer_within(range));
         self.restart_timer();
     }
 

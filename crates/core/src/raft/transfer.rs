@@ -59,7 +59,7 @@ impl Raft {
         let Some(transfer) = &mut self.transfer else { return };
         quirk!(transfer.drains_until.is_some() => return);
         let is_behind = self.progress[transfer.target].matched() < self.log.last();
-        quirk!(self.quirks.unchecked_transfers => let is_behind = false);
+        quirk!(self.options.quirks.unchecked_transfers => let is_behind = false);
         if transfer.asked || is_behind {
             return;
         }

@@ -1,6 +1,6 @@
 //! Puts a user's replica behind the check of adapters.
 
-use super::{EffectCheck, Effects, Input, Options, Order, Quirks, Recovered, Replica};
+use super::{EffectCheck, Effects, Input, Options, Order, Recovered, Replica};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::rng::Stream;
 use crate::time::LocalTime;
@@ -47,10 +47,6 @@ impl Replica for Checked {
 
     fn copy(&self) -> Option<Box<dyn Replica>> {
         Some(Box::new(Self { replica: self.replica.copy()?, id: self.id, check: self.check.clone() }))
-    }
-
-    fn vary(&mut self, variations: Quirks) {
-        self.replica.vary(variations);
     }
 
     fn reconfigure(&mut self, now: LocalTime, options: &Options, out: &mut Effects) {

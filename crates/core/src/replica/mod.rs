@@ -258,9 +258,6 @@ pub trait Replica {
         None
     }
 
-    /// Sets the variations of the protocol. Scenarios ask only Squall's Raft for any.
-    fn vary(&mut self, _variations: Quirks) {}
-
     /// Changes the options between two steps, and sets the deadline in `out`. Scenarios ask only Squall's
     /// Raft for it.
     fn reconfigure(&mut self, _now: LocalTime, _options: &Options, _out: &mut Effects) {}

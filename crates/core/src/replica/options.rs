@@ -39,6 +39,8 @@ pub struct Options {
     pub reads: Reads,
     /// How voters are changed (thesis, 4.1 and 4.3).
     pub changes: Changes,
+    /// Ways in which Squall's Raft imitates other implementations. Other software ignores them.
+    pub quirks: Quirks,
     /// A planted bug, to see whether the checkers find it.
     pub bug: Option<Bug>,
 }
@@ -66,6 +68,7 @@ impl Options {
             flow: Flow::default(),
             reads: Reads::default(),
             changes: Changes::default(),
+            quirks: Quirks::default(),
             bug: None,
         }
     }
@@ -73,7 +76,6 @@ impl Options {
 
 /// Ways in which Squall's Raft can imitate other implementations. All are off by default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Quirks {
     /// The minimum and maximum time after which a candidate or pre-candidate tries again; `None` for the
     /// election timeout.
@@ -128,12 +130,13 @@ pub struct Quirks {
     pub refuse_early_promotion: bool,
     /// The longest lease of a leader; `None` for as long as its minimum election timeout allows.
     pub max_lease: Option<Duration>,
-    /// Whether this node never campaigns, and answers no reads.
-    pub(crate) is_witness: bool,
+    /// Whether this node never campaigns, and answers no reads. This field and the next two are no settings of
+    /// Raft in a scenario: the simulator derives them for each node from the rest of the plan.
+    pub is_witness: bool,
     /// Whether a leader reports each snapshot that it begins to send.
-    pub(crate) reports_snapshots: bool,
+    pub reports_snapshots: bool,
     /// The system whose timers it imitates.
-    pub(crate) system: Option<System>,
+    pub system: Option<System>,
 }
 
 /// The times that a state machine takes. It does one thing at a time.

@@ -68,7 +68,7 @@ impl View {
     /// The nodes of a plan before their start.
     pub fn new(plan: &Plan) -> Self {
         let mut view = Self::of(plan.cluster.nodes(), plan.cluster.members());
-        for &node in plan.extras.nodes.keys() {
+        for &node in plan.cluster.overrides.keys() {
             view.start_with(node, plan.initial_members(node));
         }
         view

@@ -83,10 +83,8 @@ impl<O: Observer> World<'_, O> {
     fn affected_links(&self, links: &Links, action: &Action, served: NodeSet) -> Vec<(Address, Address)> {
         let mut all: Vec<_> = links.iter().map(|&(from, to)| (from.into(), to.into())).collect();
         if matches!(action.on_frames(), None | Some((_, FrameFault::Lose(_) | FrameFault::Delay(_)))) {
-            let extras = &self.plan.extras;
-            all.extend(
-                links.iter().flat_map(|&(from, to)| extras.client_links_along(from, to, extras.own_links)),
-            );
+            let spared = self.plan.clients.as_ref().map_or(NodeSet::EMPTY, |clients| clients.own_links);
+            all.extend(links.iter().flat_map(|&(from, to)| self.plan.client_links_along(from, to, spared)));
         }
         if let Action::Corrupt { clients: true, .. } = action {
             let nodes = || self.hosts.iter().filter(|host| served.contains(host.id())).map(Host::address);

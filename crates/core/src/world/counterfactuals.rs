@@ -110,7 +110,7 @@ impl<O: Observer> World<'_, O> {
             };
             members.is_quorum(self.hosts.iter().filter(able).filter(linked).map(Host::id).collect())
         };
-        let may_lead = |host: &&Host| able(host) && wins(host) && !self.plan.extras.is_witness(host.id());
+        let may_lead = |host: &&Host| able(host) && wins(host) && !self.plan.cluster.is_witness(host.id());
         let best = with_best_log(self.hosts.iter().filter(may_lead));
         if let Some(node) = best {
             self.trace.outside(self.now);

@@ -62,7 +62,13 @@ impl<O: Observer> World<'_, O> {
     #[inline]
     pub(super) fn length(&self, slot: Slot) -> usize {
         let frame = self.frames.get(slot);
-        match self.plan.extras.raft.snapshot_bytes.and_then(|_| self.hosts.get(frame.from.as_node()?.slot()))
+        match self
+            .plan
+            .cluster
+            .raft
+            .quirks
+            .snapshot_bytes
+            .and_then(|_| self.hosts.get(frame.from.as_node()?.slot()))
         {
             Some(sender) => frame.bytes.len().max(sender.nominal_length(frame.class) as usize),
             None => frame.bytes.len(),
@@ -82,7 +88,7 @@ impl<O: Observer> World<'_, O> {
             }
             Fate::Afflicted(effects) => self.send_with_faults(slot, &effects),
             Fate::Arrives(delay, second) => {
-                if delay >= self.trace.notable || self.plan.extras.raft.snapshot_bytes.is_some() {
+                if delay >= self.trace.notable || self.plan.cluster.raft.quirks.snapshot_bytes.is_some() {
                     self.report_slow_link(slot, delay);
                 }
                 let arrival = self.arrival_time(slot, delay);
@@ -261,7 +267,7 @@ impl<O: Observer> World<'_, O> {
             kind == FORWARDED_REQUEST || frame.class.is_some_and(|class| class.call == Call::Request);
         self.note_unreachable(slot);
         self.wire().lose_on_arrival(slot, Loss::ReceiverDown);
-        if !self.plan.extras.refuse_when_down {
+        if !self.plan.cluster.rpc.refuse_when_down {
             return;
         }
         if let Some(client) = from.as_client().filter(|it| it.slot() < self.clients.len()) {

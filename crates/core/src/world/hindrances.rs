@@ -15,8 +15,8 @@ const TIMERS: [&str; 3] = ["heartbeat", "election_timeout", "quorum_timeout"];
 
 /// The shortest delay that is reported: a quarter of the shortest timeout of a node, a client or TCP.
 pub(super) fn notable_delay(plan: &Plan) -> Duration {
-    let nodes = plan.extras.nodes.keys().map(|node| plan.machine(*node).raft.election_timeout.0);
-    let of_tcp = plan.extras.transport.is_tcp().then_some(tcp::SHORTEST_TIMEOUT);
+    let nodes = plan.cluster.overrides.keys().map(|node| plan.machine(*node).raft.election_timeout.0);
+    let of_tcp = plan.network.transport.is_tcp().then_some(tcp::SHORTEST_TIMEOUT);
     let timeouts = nodes.chain(plan.clients.iter().map(|clients| clients.timeout)).chain(of_tcp);
     let shortest = timeouts.fold(plan.cluster.raft.election_timeout.0, Duration::min);
     Duration::from_nanos((shortest.nanos() / 4).max(1))

@@ -34,7 +34,7 @@ impl<O: Observer> World<'_, O> {
         let asked = chosen.and_then(|fault| fault.affected_nodes().pop()).or_else(|| self.highest_leader());
         let asked = asked.filter(|node| !self.hangs(*node))?;
         let host = &self.hosts[asked.slot()];
-        if !self.plan.extras.forwards || !host.is_running() || chosen.is_none() {
+        if !self.plan.cluster.rpc.forward || !host.is_running() || chosen.is_none() {
             return Some(asked);
         }
         let leader = self.hosts.get(host.status()?.leader?.slot())?;
@@ -50,7 +50,7 @@ impl<O: Observer> World<'_, O> {
             Action::Configure { raft, .. } if fault.affected_nodes().contains(&node) => Some(&**raft),
             _ => None,
         });
-        active.chain(begun).for_each(|tuning| tuning.apply(&mut settings.options, &mut settings.variations));
+        active.chain(begun).for_each(|tuning| tuning.apply(&mut settings.options));
         self.with_host(node.slot(), |host, _, wire| host.reconfigure(settings, wire.now));
     }
 
@@ -84,7 +84,8 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn stop(&mut self, nodes: NodeSet, hand_over: bool) {
         for node in nodes.iter() {
             // A leader that waits for its disk does not get as far as a transfer.
-            let waits_for_disk = self.plan.machine(node).blocking || self.plan.extras.raft.wait_for_own_disk;
+            let waits_for_disk =
+                self.plan.machine(node).blocking || self.plan.cluster.raft.quirks.wait_for_own_disk;
             let is_stuck = waits_for_disk && self.has_hung_disk(node);
             let Some(successor) = self.successor(node, nodes).filter(|_| hand_over && !is_stuck) else {
                 self.close(node);
@@ -104,7 +105,7 @@ impl<O: Observer> World<'_, O> {
         let voters = leader.leads_in().and(leader.members())?.voters;
         let is_fit = |host: &&Host| host.is_running() && self.network.is_linked(node.into(), host.address());
         let staying =
-            voters.iter().filter(|voter| !leaving.contains(*voter) && !self.plan.extras.is_witness(*voter));
+            voters.iter().filter(|voter| !leaving.contains(*voter) && !self.plan.cluster.is_witness(*voter));
         with_best_log(staying.filter_map(|voter| self.hosts.get(voter.slot())).filter(is_fit))
     }
 

@@ -50,9 +50,9 @@ impl Milestones {
         let is_message =
             |event| matches!(event, Trigger::VoteRequested | Trigger::VoteGranted | Trigger::Sent(_));
         let growth = |event| if let Trigger::Appended(entries) = event { Some(entries) } else { None };
-        let storms = &plan.extras.storm_triggers;
+
         Self {
-            watches_nodes: !storms.is_empty()
+            watches_nodes: plan.storm_triggers().next().is_some()
                 || plan.faults.iter().flat_map(Fault::milestones).any(is_of_node),
             watches_messages: plan.triggers().any(is_message),
             growths: plan.triggers().filter_map(growth).collect(),
@@ -164,9 +164,12 @@ impl<O: Observer> World<'_, O> {
             }
             Milestone::Committed(_) | Milestone::Fault(_) | Milestone::End(_) => false,
         });
-        for (place, trigger) in &self.plan.extras.storm_triggers {
-            if trigger.event == event && counts(trigger.node, trigger.state) {
-                self.trigger_storm(*place, trigger, nodes);
+        for (place, storm) in (0..).zip(&self.plan.storms) {
+            if let Some(trigger) = &storm.trigger
+                && trigger.event == event
+                && counts(trigger.node, trigger.state)
+            {
+                self.trigger_storm(place, trigger, nodes);
             }
         }
     }

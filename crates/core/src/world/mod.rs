@@ -299,7 +299,7 @@ impl<'p, O: Observer> World<'p, O> {
     #[cold]
     fn begin_request(&mut self, place: u32) {
         self.operations = self.operations.next();
-        let (operation, request) = (self.operations, self.plan.extras.requests[place as usize]);
+        let (operation, request) = (self.operations, self.plan.requests()[place as usize]);
         self.with_client(0, |client, wire| client.begin_scripted(operation, request, wire));
     }
 
@@ -349,7 +349,7 @@ impl<'p, O: Observer> World<'p, O> {
             self.check_milestones(slot, before);
         }
         self.route();
-        if self.plan.extras.serial_calls || self.hosts[slot].has_slow_state() {
+        if self.plan.cluster.rpc.serial || self.hosts[slot].has_slow_state() {
             self.schedule_turn_and_work(slot);
         }
     }

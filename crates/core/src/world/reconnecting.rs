@@ -21,7 +21,7 @@ pub(super) struct Backoff {
 impl<O: Observer> World<'_, O> {
     /// The caller and the peer, if this message is a call between nodes that back off.
     fn connection(&self, slot: Slot) -> Option<(NodeId, NodeId)> {
-        self.plan.extras.reconnect_backoff?;
+        self.plan.cluster.rpc.reconnect_backoff?;
         let frame = self.frames.get(slot);
         frame.class.filter(|class| class.call != Call::Response)?;
         frame.from.as_node().zip(frame.to.as_node())
@@ -63,7 +63,7 @@ impl<O: Observer> World<'_, O> {
 
     /// Begins the next wait, unless the last one still lasts.
     fn back_off(&mut self, ends: (NodeId, NodeId)) {
-        if let Some((first, longest)) = self.plan.extras.reconnect_backoff
+        if let Some((first, longest)) = self.plan.cluster.rpc.reconnect_backoff
             && !self.waits_to_reconnect(ends)
         {
             let wait = self.backoff(ends).map_or(first, |last| last.wait.saturating_mul(2).min(longest));

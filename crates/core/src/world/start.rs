@@ -12,7 +12,7 @@ use crate::host::{Host, Settings, Setup};
 use crate::ids::{Address, ClientId, NodeId, OperationId};
 use crate::net::tcp::{Lanes, Tcp};
 use crate::net::{Frames, Network};
-use crate::plan::{self, Clients, Plan};
+use crate::plan::{self, Clients, Plan, Rpc};
 use crate::queue::Queue;
 use crate::replica::{Quirks, Software, System};
 use crate::rng::{Rate, Stream};
@@ -31,12 +31,12 @@ impl<'p, O: Observer> World<'p, O> {
             let stream = Stream::new(seed, "disk", u64::from(id.0), 0);
             let machine = plan.machine(id);
             let mut disk = Disk::new(machine.flush, stream);
-            let has_own = plan.extras.nodes.get(&id).is_some_and(|own| own.flush.is_some());
-            if let Some(measured) = plan.extras.measured_flushes.as_ref().filter(|_| !has_own) {
+            let has_own = plan.cluster.overrides.get(&id).is_some_and(|own| own.flush.is_some());
+            if let Some(measured) = plan.cluster.disk.measured.as_ref().filter(|_| !has_own) {
                 disk.flush_as_measured(measured.histogram.clone());
             }
-            disk.refuses_torn_tail = plan.extras.refuse_torn_tail;
-            disk.tears_when_full = plan.extras.torn_when_full;
+            disk.refuses_torn_tail = plan.cluster.disk.refuse_torn_tail;
+            disk.tears_when_full = plan.cluster.disk.torn_when_full;
             disk.format(&plan.initial_members(id), genesis.hard_state(), &genesis.log(id));
             let cpu = Cpu::of(machine.cpu, machine.blocking);
             Host::new(id, disk, cpu, &plan.cluster.drifts_ppm)
@@ -46,11 +46,9 @@ impl<'p, O: Observer> World<'p, O> {
         let readable = plan.cluster.raft.reads.at_followers.then_some(members_at_first);
         let client = |id, model| {
             Client::new(ClientId(id), model, plan.cluster.nodes(), CLUSTER, seed)
-                .starting_at(plan.extras.clients_start)
-                .with_habits(plan.extras.deletes, plan.extras.leave_busy)
                 .whose_frames_repeat(repeats)
                 .who_reads_at(readable)
-                .like(plan.extras.system, plan.cluster.voters, plan.cluster.raft.election_timeout.0)
+                .like(plan.cluster.system, plan.cluster.voters, plan.cluster.raft.election_timeout.0)
                 .with_bug(plan.cluster.raft.bug)
         };
         let mut world = Self {
@@ -61,7 +59,7 @@ impl<'p, O: Observer> World<'p, O> {
             trace: Trace::new(observer),
             network: Network::new(plan, seed),
             tcp: Tcp::new(Lanes::new(plan, software.uses_connections())),
-            has_tcp: plan.extras.transport.is_tcp(),
+            has_tcp: plan.network.transport.is_tcp(),
             frames: Frames::new(integrity(&plan.cluster.integrity)),
             out: Vec::new(),
             hosts: (1..=plan.cluster.nodes()).map(|id| host(NodeId(id))).collect(),
@@ -93,18 +91,18 @@ impl<'p, O: Observer> World<'p, O> {
 
     fn start(&mut self) {
         self.trace.notable = super::hindrances::notable_delay(self.plan);
-        if self.plan.extras != plan::Extras::default() || self.plan.counts_sent_snapshots() {
+        if hosts_need_settings(self.plan) {
             for host in &mut self.hosts {
                 host.configure(settings(self.plan, host.id()));
             }
         }
-        for (client, (_, group)) in self.clients.iter_mut().zip(self.plan.extras.grouped_clients()) {
+        for (client, (_, group)) in self.clients.iter_mut().zip(self.plan.grouped_clients()) {
             client.join(group);
         }
-        for node in self.plan.extras.joiners.iter() {
+        for node in self.plan.cluster.joiners.iter() {
             self.hosts[node.slot()].make_joiner();
         }
-        if self.plan.extras.reconnect_backoff.is_some() {
+        if self.plan.cluster.rpc.reconnect_backoff.is_some() {
             let by = Origin::Setting(Setting::ReconnectBackoff);
             self.withheld.extend(self.hosts.iter().map(|host| (host.id(), Withheld::CallsDuringBackoff, by)));
         }
@@ -117,15 +115,11 @@ impl<'p, O: Observer> World<'p, O> {
     }
 
     fn schedule_clients(&mut self) {
-        let extras = &self.plan.extras;
-        if extras.only_requests {
-            self.clients.iter_mut().for_each(Client::cancel_arrivals);
-        }
         for slot in 0..self.clients.len() {
             self.with_client(slot, |_, _| ());
         }
-        for (place, request) in (0..).zip(&extras.requests) {
-            if !self.clients.is_empty() && request.node.slot() < self.hosts.len() {
+        for (place, request) in (0..).zip(self.plan.requests()) {
+            if request.node.slot() < self.hosts.len() {
                 self.push(request.at, Event::Request(place));
             }
         }
@@ -141,37 +135,49 @@ fn setup<'p>(plan: &'p Plan, software: &'p dyn Software, seed: u64) -> Setup<'p>
         nodes: plan.cluster.nodes() as usize,
         clients: plan.clients.as_ref().map_or(0, |clients| clients.count),
         cluster: CLUSTER,
-        call_timeout: plan.cluster.call_timeout,
-        breaker: plan.cluster.breaker.map(breaker_limits),
+        call_timeout: plan.cluster.rpc.timeout,
+        breaker: plan.cluster.rpc.breaker.map(breaker_limits),
         first_leader: plan.cluster.first_leader,
         priorities: &plan.cluster.priorities,
-        torn: plan.cluster.torn,
-        blocking: plan.cluster.blocking,
+        torn: plan.cluster.disk.torn,
+        blocking: plan.cluster.disk.blocking,
         most_sessions: plan.clients.as_ref().and_then(|it| it.sessions).map_or(0, |it| it.most),
         clients_repeat: plan.clients.as_ref().is_some_and(Clients::repeat),
     }
 }
 
+/// Whether [`settings`] tell any host more than the shared [`setup`]. Most random runs can save that work.
+fn hosts_need_settings(plan: &Plan) -> bool {
+    let cluster = &plan.cluster;
+
+    // These fields of `rpc` reach the hosts through `setup`, or are for the world. Any other needs settings.
+    let Rpc { timeout, breaker, reconnect_backoff, .. } = cluster.rpc;
+    cluster.rpc != Rpc { breaker, reconnect_backoff, ..Rpc::plain(timeout) }
+        || cluster.raft.quirks != Quirks::default()
+        || cluster.system.is_some()
+        || !cluster.overrides.is_empty()
+        || plan.has_local_readers()
+        || plan.counts_sent_snapshots()
+}
+
 /// What one host needs to know besides.
 pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
-    let plan::Machine { raft: options, torn, blocking, .. } = plan.machine(id);
+    let plan::Machine { raft: mut options, torn, blocking, .. } = plan.machine(id);
+    options.quirks.reports_snapshots = plan.counts_sent_snapshots();
+    options.quirks.is_witness = plan.cluster.is_witness(id);
+    options.quirks.system = plan.cluster.system;
+
     Settings {
         options,
         torn,
         blocking,
-        variations: Quirks {
-            reports_snapshots: plan.counts_sent_snapshots(),
-            is_witness: plan.extras.is_witness(id),
-            system: plan.extras.system,
-            ..plan.extras.raft
-        },
-        send_queue: plan.extras.send_queue,
-        skip_role_checks: plan.extras.skip_role_checks,
-        serial_calls: plan.extras.serial_calls,
-        forwards: plan.extras.forwards,
-        hears_refusals: plan.extras.refuse_when_down
-            && !plan.extras.system.is_some_and(System::forwards_blindly),
-        local_readers: (plan.extras.grouped_clients())
+        send_queue: plan.cluster.rpc.send_queue,
+        skip_role_checks: plan.cluster.rpc.skip_role_checks,
+        serial_calls: plan.cluster.rpc.serial,
+        forwards: plan.cluster.rpc.forward,
+        hears_refusals: plan.cluster.rpc.refuse_when_down
+            && !plan.cluster.system.is_some_and(System::forwards_blindly),
+        local_readers: (plan.grouped_clients())
             .filter_map(|(client, group)| group.local_reads.then_some(client.into()))
             .collect(),
     }

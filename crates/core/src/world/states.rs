@@ -95,12 +95,12 @@ impl States {
             _ => None,
         });
         let holders: SortedMap<_, _> = expected
-            .chain(plan.extras.premises.iter().map(|premise| premise.state))
+            .chain(plan.premises.iter().map(|premise| premise.state))
             .chain(stays.iter().map(|it| it.state))
             .chain(plan.conditions().filter_map(|it| it.1))
             .map(|state| (state, NodeSet::EMPTY))
             .collect();
-        if holders.is_empty() && !plan.extras.discover_members {
+        if holders.is_empty() && !plan.clients.as_ref().is_some_and(|clients| clients.discover_members) {
             return None;
         }
         let nodes = vec![Progress::default(); count as usize];
@@ -178,7 +178,7 @@ impl<O: Observer> World<'_, O> {
                 are_members_new = true;
             }
         }
-        if are_members_new && self.plan.extras.discover_members {
+        if are_members_new && self.plan.clients.as_ref().is_some_and(|clients| clients.discover_members) {
             self.tell_clients(&facts.members);
         }
 
@@ -204,7 +204,7 @@ impl<O: Observer> World<'_, O> {
     /// Lets all clients ask these members from now on.
     fn tell_clients(&mut self, members: &Members) {
         // etcd's learners serve no clients.
-        let only_voters = self.plan.extras.system.is_some_and(System::spreads_requests);
+        let only_voters = self.plan.cluster.system.is_some_and(System::spreads_requests);
         let serves = |id: &NodeId| if only_voters { members.votes(*id) } else { members.contains(*id) };
 
         // A forged entry may name nodes that don't exist.

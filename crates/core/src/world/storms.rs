@@ -33,7 +33,7 @@ impl StormFaults {
     /// One item for each storm of a plan.
     pub(super) fn new_all(plan: &Plan, seed: u64) -> Vec<Self> {
         let mut alike = SortedMap::new();
-        let new = |(place, storm): (u32, &Storm)| {
+        let new = |storm: &Storm| {
             let (from, to) = storm.during;
             let mut label = format!(
                 "storm {} from {} to {} every {} for {}",
@@ -43,7 +43,7 @@ impl StormFaults {
                 distribution_label(storm.every),
                 distribution_label(storm.length)
             );
-            if let Some(trigger) = plan.extras.storm_triggers.get(&place) {
+            if let Some(trigger) = &storm.trigger {
                 label += &format!(" on {:?}", trigger.event);
             }
             let number = alike.get_or_insert(label.clone(), 0);
@@ -54,7 +54,7 @@ impl StormFaults {
                 ignored_until: SortedMap::default(),
             }
         };
-        (0..).zip(&plan.storms).map(new).collect()
+        plan.storms.iter().map(new).collect()
     }
 }
 
@@ -115,7 +115,7 @@ impl<'p, O: Observer> World<'p, O> {
             let ahead = std::mem::replace(&mut faults.ahead, fresh.ahead);
             let is_memoryless = matches!(storm.every, Distribution::Exponential { .. });
             self.faults.agenda.retain(|step| *step != Step::Storm(place));
-            if is_memoryless && !plan.extras.storm_triggers.contains_key(&place) {
+            if is_memoryless && storm.trigger.is_none() {
                 self.schedule_storm_fault(place, self.now.max(storm.during.0));
             } else {
                 ahead.iter().for_each(|(at, (_, choice))| self.draw_storm_fault(place, *at, choice.event));
@@ -125,7 +125,7 @@ impl<'p, O: Observer> World<'p, O> {
 
     /// Schedules the next fault of a storm without a trigger, a random time after `after`.
     fn schedule_storm_fault(&mut self, place: u32, after: Time) {
-        if !self.plan.extras.storm_triggers.contains_key(&place) {
+        if self.plan.storms[place as usize].trigger.is_none() {
             let every = self.faults.storms[place as usize].stream.word();
             let at = after + self.plan.storms[place as usize].every.sample(every).max(INSTANT);
             self.draw_storm_fault(place, at, EventNodes::default());

@@ -121,7 +121,7 @@ impl<O: Observer> World<'_, O> {
 
     /// Whether a node gets this traffic on a connection that it opens itself. It can't fetch a snapshot.
     fn fetches(&self, node: NodeId, sender: NodeId, traffic: Option<Traffic>) -> bool {
-        self.plan.extras.system.is_some_and(System::dials_both_ways)
+        self.plan.cluster.system.is_some_and(System::dials_both_ways)
             && traffic != Some(Traffic::Snapshots)
             && !self.withheld.iter().any(|(hit, what, _)| *hit == sender && what.stops_dials_of(node))
     }

@@ -15,18 +15,19 @@ pub(super) fn draw(streams: &Streams<'_>, ranges: &ClientRanges) -> Option<Clien
     }
 
     let count = streams.number("clients count", ranges.count);
-    let backoff_stream = streams.stream("clients restraint");
+    let arrival = draw_arrival(streams, ranges, count);
+    let timeout = streams.duration("clients timeout", ranges.timeout);
+    let backoff =
+        retries::draw_backoff(streams.stream("clients restraint"), ranges.restraint, ranges.attempts);
     let mut clients = Clients {
         count,
-        arrival: draw_arrival(streams, ranges, count),
+
         mix: ranges.mix,
         keys: streams.number("clients keys", ranges.keys),
         value_bytes: streams.number("clients value bytes", ranges.value_bytes),
-        timeout: streams.duration("clients timeout", ranges.timeout),
-        backoff: retries::draw_backoff(backoff_stream, ranges.restraint, ranges.attempts),
-        retry_after: None,
-        sessions: None,
+
         breaker: retries::draw_breaker(streams.stream("clients breakers"), ranges.breakers),
+        ..Clients::plain(arrival, timeout, backoff)
     };
 
     // Only clients with sessions may repeat an unanswered request, since it could be applied twice otherwise.

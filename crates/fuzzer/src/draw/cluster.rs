@@ -8,13 +8,15 @@ use super::retries;
 use super::streams::Streams;
 use crate::common_values::LONGEST;
 use squall_core::collections::SharedSort;
+use squall_core::ids::NodeSet;
 use squall_core::plan::{
-    ClockRanges, Cluster, ClusterRanges, Cpu, FlowRanges, HostRanges, Implementation, Integrity, Lanes,
-    LimitRange, Logs, SnapshotRanges, WhenFull,
+    ClockRanges, Cluster, ClusterRanges, Cpu, Disk, FlowRanges, HostRanges, Implementation, Integrity, Lanes,
+    LimitRange, Logs, Rpc, SnapshotRanges, WhenFull,
 };
-use squall_core::replica::{Changes, Flow, Options, ReadBy, Reads};
+use squall_core::replica::{Changes, Flow, Options, Quirks, ReadBy, Reads};
 use squall_core::rng::{Rate, below};
 use squall_core::time::Duration;
+use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 /// Time after which a call between nodes counts as failed. It affects nothing but records and breakers.
@@ -43,17 +45,25 @@ pub(super) fn draw(streams: &Streams<'_>, ranges: &ClusterRanges, implementation
         voters,
         learners: 0,
         spares: 0,
+        joiners: NodeSet::EMPTY,
+        system: None,
+        written_as: Vec::new(),
         first_leader: None,
         priorities: draw_priorities(streams, ranges.priorities, voters),
         drifts_ppm: Vec::new(),
         logs: if has_shuffled_logs { Logs::Shuffled } else { Logs::Same },
         raft: draw_options(streams, ranges),
         cpu: hosts.cpu,
-        flush: streams.distribution("flush", ranges.flush),
-        torn: streams.probability("torn", ranges.torn),
-        blocking: hosts.flushes_block,
-        call_timeout: CALL_TIMEOUT,
-        breaker: retries::draw_breaker(streams.stream("breakers"), ranges.breakers),
+        disk: Disk {
+            torn: streams.probability("torn", ranges.torn),
+            blocking: hosts.flushes_block,
+            ..Disk::plain(streams.distribution("flush", ranges.flush))
+        },
+        overrides: BTreeMap::new(),
+        rpc: Rpc {
+            breaker: retries::draw_breaker(streams.stream("breakers"), ranges.breakers),
+            ..Rpc::plain(CALL_TIMEOUT)
+        },
         integrity: draw_integrity(streams, ranges),
     }
 }
@@ -105,6 +115,7 @@ fn draw_options(streams: &Streams<'_>, ranges: &ClusterRanges) -> Options {
         sticky,
         reads,
         changes: Changes::default(),
+        quirks: Quirks::default(),
         bug: ranges.bug,
     }
 }

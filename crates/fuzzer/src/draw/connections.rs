@@ -33,11 +33,11 @@ pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, plan: &mut Plan) {
     if streams.one_in("reconnect backoff", DEFENDED_ONE_IN) {
         let first = streams.duration("first reconnect wait", FIRST_WAIT);
         let longest = streams.duration("longest reconnect wait", LONGEST_WAIT);
-        plan.extras.reconnect_backoff = Some((first, longest));
+        plan.cluster.rpc.reconnect_backoff = Some((first, longest));
     }
 
     // A run with send queues owes no recovery, so only runs that owe none anyway get them.
     if may_accept_forgeries(plan) && streams.one_in("send queues", DEFENDED_ONE_IN) {
-        plan.extras.send_queue = Some(streams.number("send queue", SEND_QUEUE));
+        plan.cluster.rpc.send_queue = Some(streams.number("send queue", SEND_QUEUE));
     }
 }

@@ -69,7 +69,7 @@ pub(super) fn add_storms(streams: &Streams<'_>, profile: &Profile, plan: &mut Pl
         let mut stream =
             streams.stream_in_list(format!("storm {}", label(&ranges.action)), &mut stream_names);
         if let Some(storm) = draw_storm(&mut stream, ranges, voters, settles) {
-            plan.add_storm(storm, None);
+            plan.storms.push(storm);
         }
     }
 
@@ -84,7 +84,7 @@ pub(super) fn add_storms(streams: &Streams<'_>, profile: &Profile, plan: &mut Pl
         let mut stream = streams.stream_in_list(name, &mut stream_names);
         if let Some(storm) = draw_storm(&mut stream, &ranges, voters, settles) {
             let delay = draw_distribution(&mut stream, after);
-            plan.add_storm(storm, Some(storm_trigger(event, delay)));
+            plan.storms.push(Storm { trigger: Some(storm_trigger(event, delay)), ..storm });
         }
     }
 }
@@ -99,6 +99,7 @@ fn draw_storm(stream: &mut Stream, ranges: &StormRanges, voters: u32, settles: T
     let longest_gap = mean_gap.saturating_mul(LONGEST_GAP_IN_MEANS).min(LONGEST);
     Some(Storm {
         during: (Time::ZERO, settles),
+        trigger: None,
         every: Distribution::Exponential { min: Duration::ZERO, mean: mean_gap, max: longest_gap },
         length: draw_distribution(stream, ranges.length),
         action: ranges.action.clone(),

@@ -128,7 +128,7 @@ impl Drawn {
         if link.duplicate != Rate::ZERO {
             features.push(Self::Duplicates);
         }
-        if plan.cluster.torn != Rate::ZERO {
+        if plan.cluster.disk.torn != Rate::ZERO {
             features.push(Self::TornTails);
         }
     }
@@ -147,7 +147,7 @@ impl Drawn {
         if !cluster.drifts_ppm.is_empty() {
             features.push(Self::Drift);
         }
-        if cluster.breaker.is_some() {
+        if cluster.rpc.breaker.is_some() {
             features.push(Self::Breakers);
         }
 

@@ -2,7 +2,7 @@
 
 use super::streams::Streams;
 use crate::common_values::PERFECT_LINK;
-use squall_core::plan::{Clients, Link, Network, Profile};
+use squall_core::plan::{Clients, Link, Network, Profile, Transport};
 
 /// Draws one link for all pairs of nodes, and one for all `clients` of the run.
 pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, clients: Option<&Clients>) -> Network {
@@ -27,5 +27,10 @@ pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, clients: Option<&Cl
         _ => PERFECT_LINK,
     };
 
-    Network { default: between_nodes, links: Vec::new(), clients: to_clients }
+    Network {
+        transport: Transport::Datagrams,
+        default: between_nodes,
+        links: Vec::new(),
+        clients: to_clients,
+    }
 }

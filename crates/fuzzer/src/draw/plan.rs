@@ -12,7 +12,7 @@ use super::streams::Streams;
 use super::{clients, cluster, connections, faults, membership_changes, network};
 use crate::liveness_bounds::{owed_after_settling, owed_by_a_core};
 use squall_core::collections::SharedSort;
-use squall_core::plan::{Action, Core, Implementation, Plan, Profile, Settle, Transport};
+use squall_core::plan::{Action, Core, Implementation, Plan, Profile, Settle, Strict, Transport};
 use squall_core::replica::{Changes, Options};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
@@ -87,17 +87,17 @@ pub(crate) fn unsupported(plan: &Plan) -> Vec<Unexpressed> {
 
 /// Gives a drawn plan this transport, and decides again what the run owes.
 pub(crate) fn with_transport(mut plan: Plan, transport: Transport) -> Plan {
-    if plan.extras.transport == transport {
+    if plan.network.transport == transport {
         return plan;
     }
-    plan.extras.transport = transport;
+    plan.network.transport = transport;
     with_expectations(&plan, plan.duration)
 }
 
 /// Removes the faults and the storms whose action is unwanted.
 fn remove_actions(plan: &mut Plan, is_unwanted: impl Fn(&Action) -> bool) {
     plan.faults.retain(|fault| !is_unwanted(&fault.action));
-    plan.retain_storms(|storm| !is_unwanted(&storm.action));
+    plan.storms.retain(|storm| !is_unwanted(&storm.action));
 }
 
 /// Removes from a drawn plan what its implementation does not support, and adds what the run owes. A short
@@ -106,7 +106,7 @@ pub(crate) fn complete(mut plan: Plan) -> Plan {
     adapters::restrict(&mut plan);
 
     // The profile asked for these faults, so what they destroy is no bug of the software.
-    plan.extras.allows_data_loss = plan.can_lose_data();
+    plan.allows_data_loss = plan.can_lose_data();
 
     let mut best = with_expectations(&plan, plan.duration);
     if plan.duration > LONGEST_EXTENDED {
@@ -198,9 +198,13 @@ pub(crate) fn draw_unmixed(
         faults,
         storms: Vec::new(),
         settle: Some(settle),
+        premises: Vec::new(),
+        allows_data_loss: false,
         expectations: Vec::new(),
+        demand: None,
+        strict: Strict::default(),
         found: None,
-        extras: Default::default(),
+        passes_untested: false,
         cluster,
     };
 
@@ -211,7 +215,7 @@ pub(crate) fn draw_unmixed(
     connections::draw(streams, profile, &mut plan);
 
     // In half of its runs Squall's Raft gets every message in every role, as other implementations do.
-    plan.extras.skip_role_checks =
+    plan.cluster.rpc.skip_role_checks =
         implementation == Implementation::Squall && streams.one_in("skip role checks", 2);
 
     // Nodes can't be slow if messages cost nothing.
@@ -243,7 +247,7 @@ fn draw_settling(streams: &Streams<'_>, profile: &Profile, raft: &mut Options) -
 /// Draws settings that make a fault right after an event more harmful. Each comes in half of the runs whose
 /// storms wait for events.
 fn draw_risky_settings(streams: &Streams<'_>, plan: &mut Plan) {
-    if plan.extras.storm_triggers.is_empty() {
+    if plan.storm_triggers().next().is_none() {
         return;
     }
 
@@ -251,10 +255,10 @@ fn draw_risky_settings(streams: &Streams<'_>, plan: &mut Plan) {
     plan.cluster.raft.eager_votes = streams.one_in("eager votes", 2);
 
     // Clients ask another node when the leader is busy, and delete keys.
-    if plan.clients.is_some() {
-        plan.extras.leave_busy = streams.one_in("clients leave busy", 2);
+    if let Some(clients) = &mut plan.clients {
+        clients.leave_busy = streams.one_in("clients leave busy", 2);
         if streams.one_in("clients deletes", 2) {
-            plan.extras.deletes = Rate::new(SHARE_OF_DELETES).expect("a share");
+            clients.deletes = Rate::new(SHARE_OF_DELETES).expect("a share");
         }
     }
 }

@@ -8,7 +8,8 @@ use crate::liveness_bounds::owed_after_settling::may_accept_forgeries;
 use crate::liveness_bounds::owed_recovery::Tested;
 use crate::timers::Timers;
 use squall_core::plan::{
-    Action, Arrival, Backoff, Clients, Cpu, Implementation, Link, Mix, Network, Plan, Sessions, Settle,
+    Action, Arrival, Backoff, Clients, Cpu, Implementation, Link, Mix, Network, Plan, Rpc, Sessions, Settle,
+    Transport,
 };
 use squall_core::replica::{Changes, Software};
 use squall_core::rng::{Distribution, Stream, below};
@@ -63,7 +64,9 @@ impl Conditions {
         }
 
         make_machines_quick(&mut plan, shortest);
-        plan.clients = Some(patient_client(drawn.clients.as_ref()?, timeout));
+        plan.allows_data_loss = plan.can_lose_data();
+        let client = patient_client(drawn.clients.as_ref()?, timeout);
+        plan.clients = Some(Clients { discover_members: plan.members_vary(), ..client });
         plan.cluster.raft.snapshot_every = drawn.cluster.raft.snapshot_every.map(|_| SNAPSHOT_EVERY);
 
         // The snapshots of so few keys would always fit into one chunk.
@@ -153,37 +156,27 @@ fn make_machines_quick(plan: &mut Plan, timeout: Duration) {
     let needs_order = plan.cluster.raft.announce_commits;
     let latency = if needs_order { Distribution::Constant(delay.max()) } else { delay };
     let default = Link { latency, ..PERFECT_LINK };
-    plan.network = Network { default, links: Vec::new(), clients: PERFECT_LINK };
+    plan.network =
+        Network { transport: Transport::Datagrams, default, links: Vec::new(), clients: PERFECT_LINK };
 
     let cluster = &mut plan.cluster;
-    cluster.flush = delay;
+    cluster.disk.flush = delay;
     cluster.cpu = Cpu::FREE;
-    cluster.blocking = false;
-    cluster.breaker = None;
+    cluster.disk.blocking = false;
+    cluster.rpc = Rpc { skip_role_checks: cluster.rpc.skip_role_checks, ..Rpc::plain(cluster.rpc.timeout) };
     cluster.drifts_ppm.clear();
-
-    let drawn = std::mem::take(&mut plan.extras);
-    plan.extras.storm_triggers = drawn.storm_triggers;
-    plan.extras.skip_role_checks = drawn.skip_role_checks;
-    plan.extras.strict = drawn.strict;
-    plan.extras.allows_data_loss = plan.can_lose_data();
-    plan.extras.discover_members = plan.members_vary();
 }
 
 /// One client with one operation at a time. At least a third of its operations are writes.
 fn patient_client(drawn: &Clients, timeout: Duration) -> Clients {
     let think = Duration::from_nanos(rounded(timeout.nanos() / OPERATIONS).max(1));
+    let backoff = Backoff { base: think, cap: think, ..USUAL_BACKOFF };
     Clients {
-        count: 1,
-        arrival: Arrival::ClosedLoop { think },
         mix: Mix { put: drawn.mix.put.max(drawn.mix.get).max(drawn.mix.cas), ..drawn.mix },
         keys: drawn.keys.min(8),
-        value_bytes: 8,
-        timeout,
-        backoff: Backoff { base: think, cap: think, ..USUAL_BACKOFF },
-        retry_after: None,
+
         sessions: drawn.sessions.map(|_| Sessions { most: 10_000 }),
-        breaker: None,
+        ..Clients::plain(Arrival::ClosedLoop { think }, timeout, backoff)
     }
 }
 
@@ -201,6 +194,6 @@ fn keep_passing_faults(plan: &mut Plan, until: Time) {
         !has_aftermath && !action.takes_disks()
     };
     plan.faults.retain(|fault| passes(&fault.action));
-    plan.retain_storms(|storm| passes(&storm.action));
+    plan.storms.retain(|storm| passes(&storm.action));
     plan.settle = Some(Settle::at(until));
 }

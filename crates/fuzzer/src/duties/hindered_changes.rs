@@ -141,7 +141,7 @@ pub(super) fn leave_in_need(script: &mut Script<'_>) -> Demand {
         // The entry of the change has arrived by then, and its acknowledgement has not.
         let cut = begins + delay + Duration::from_nanos(1);
         script.add_fault("unheard", Start::At(cut), End::Until(ends), Action::Partition(one_way));
-        script.plan.extras.requests.push(Request::put(cut, leader, 0));
+        script.request(Request::put(cut, leader, 0));
     }
     script.step("change", Action::Remove(Target::Node(leader)), length);
     script.go_on_without(dead);

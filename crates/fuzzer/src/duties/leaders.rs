@@ -63,7 +63,7 @@ pub(super) fn keep_leader(script: &mut Script<'_>) -> Demand {
     let from_leader = voters_are_loyal.then(|| Shape::Cut(vec![link]));
     let from_all = raft.pre_vote.then_some(Shape::Isolate(Target::Node(follower)));
     let shape = script.choose(from_leader.into_iter().chain(from_all))?;
-    script.plan.extras.requests.push(Request::put(script.now + script.conditions.timeouts(1), leader, 0));
+    script.request(Request::put(script.now + script.conditions.timeouts(1), leader, 0));
 
     let during = script.step("absence", Action::Partition(shape), script.conditions.timeouts(4));
     script.expect_same_leader(during);

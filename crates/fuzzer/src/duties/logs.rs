@@ -166,8 +166,8 @@ pub(super) fn catch_up_narrowly(script: &mut Script<'_>) -> Demand {
     let raft = &mut script.plan.cluster.raft;
     (raft.heartbeat, raft.pre_vote) = (delay.saturating_mul(CHUNK_DELAYS / 4), true);
     (raft.snapshot_every, raft.snapshot_chunk) = (NonZeroU32::new(1 << 20), CHUNK_BYTES);
-    script.plan.extras.raft.trailing_bytes = Some(0);
-    script.plan.extras.raft.snapshot_bytes = Some(CHUNKS * u64::from(CHUNK_BYTES.get()));
+    script.plan.cluster.raft.quirks.trailing_bytes = Some(0);
+    script.plan.cluster.raft.quirks.snapshot_bytes = Some(CHUNKS * u64::from(CHUNK_BYTES.get()));
 
     let chunk_time = delay.saturating_mul(CHUNK_DELAYS);
     let bandwidth = NonZeroU64::new(u64::from(CHUNK_BYTES.get()) * 1_000_000_000 / chunk_time.nanos());

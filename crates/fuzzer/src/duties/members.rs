@@ -140,7 +140,7 @@ pub(super) fn change_and_fall_silent(script: &mut Script<'_>) -> Demand {
 
     let delay = script.conditions.delay();
     let written = script.now + Duration::from_nanos(1 + script.below(3 * delay.nanos()));
-    script.plan.extras.requests.push(Request::put(written, leader, 0));
+    script.request(Request::put(written, leader, 0));
     let silence = Action::Starve { kind: Traffic::Requests, to: Target::All };
     script.add_fault("idle", Start::At(written + Duration::from_nanos(1)), End::Never, silence);
 
@@ -191,7 +191,7 @@ pub(super) fn make_change(script: &mut Script<'_>, cluster: Cluster) -> Option<C
 /// as caught up, even if it is gone.
 pub(super) fn leave_behind(script: &mut Script<'_>, leader: NodeId) {
     let delay = script.conditions.delay();
-    script.plan.extras.requests.push(Request::put(script.now + delay, leader, 0));
+    script.request(Request::put(script.now + delay, leader, 0));
     script.now += delay.saturating_mul(2);
 }
 
@@ -277,7 +277,7 @@ pub(super) fn ask_removed_nodes(script: &mut Script<'_>) -> Demand {
 
     for node in removed {
         let asked = script.now;
-        script.plan.extras.requests.push(Request::get(asked, node, 0));
+        script.request(Request::get(asked, node, 0));
         script.wait(2);
         script.expect_event(Event::RequestRefused, Some(node), Span::Between(asked, script.now));
     }

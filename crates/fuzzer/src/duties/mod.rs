@@ -114,7 +114,7 @@ pub(crate) fn demand(drawn: &Plan, seed: u64, tested: Tested, has_coverage: bool
             let (duty, mut brief) = choose_duty(&conditions, seed, |duty| demanding(duty, USUAL_PATIENCE))?;
 
             // Premises can only excuse a failure, and watching them takes time.
-            brief.extras.premises.clear();
+            brief.premises.clear();
 
             let (report, reached) = run_cheaply(&brief, has_coverage);
             let Some(failure) = Failure::of(&report) else { return Some(Outcome::Met(reached)) };

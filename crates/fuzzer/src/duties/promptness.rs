@@ -85,7 +85,7 @@ fn serve_bursts(script: &mut Script<'_>, member: NodeId, leader: NodeId) {
     for request in [Request::put, Request::get] {
         for _ in 0..BURST {
             script.now += gap;
-            script.plan.extras.requests.push(request(script.now, member, 0));
+            script.request(request(script.now, member, 0));
         }
         script.wait(2);
     }
@@ -110,7 +110,7 @@ fn catch_up_at_next_write(script: &mut Script<'_>, absent: NodeId, leader: NodeI
     script.step("load", Action::Flood { target: Target::Node(leader), mean, bytes: 8 }, timeout);
     script.wait(2);
 
-    script.plan.extras.requests.push(Request::put(script.now, leader, 0));
+    script.request(Request::put(script.now, leader, 0));
     script.wait(2);
     expect_none_in(script, NodeState::Behind(2), [absent].into_iter().collect());
 }

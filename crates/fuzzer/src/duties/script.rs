@@ -7,8 +7,8 @@ use crate::liveness_bounds::event_limit::event_limit;
 use crate::liveness_bounds::possible_members;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
-    Action, Core, End, Event, Expectation, Fault, Logs, Milestone, NodeState, Plan, Premise, Settle, Span,
-    Start, Storm, Target, Trigger, Tuning,
+    Action, Core, End, Event, Expectation, Fault, Logs, Milestone, NodeState, Plan, Premise, Request, Settle,
+    Span, Start, Storm, Target, Trigger, Tuning,
 };
 use squall_core::replica::{Members, Options, Traffic};
 use squall_core::rng::{Distribution, Stream, below};
@@ -70,20 +70,20 @@ impl<'a> Script<'a> {
 
         if self.plan.members_vary() {
             let parts = possible_members::premises(&[members], self.plan.cluster.nodes(), (lately, self.now));
-            self.plan.extras.premises.extend(parts.into_iter().filter(|part| part.nodes != spares));
+            self.plan.premises.extend(parts.into_iter().filter(|part| part.nodes != spares));
             self.assume(spares, NodeState::NoMember, Time::ZERO);
         }
     }
 
     /// Makes the duty depend on these nodes having been in a state from this time until now.
     pub(super) fn assume(&mut self, nodes: NodeSet, state: NodeState, since: Time) {
-        self.plan.extras.premises.extend(Premise::about(nodes, state, (since, self.now)));
+        self.plan.premises.extend(Premise::about(nodes, state, (since, self.now)));
     }
 
     /// Makes the duty depend on a node having been in a state just before this time.
     pub(super) fn assume_before(&mut self, time: Time, node: NodeId, state: NodeState) {
         let during = (Time::from_nanos(time.nanos().saturating_sub(1)), time);
-        self.plan.extras.premises.extend(Premise::about(with(NodeSet::EMPTY, node), state, during));
+        self.plan.premises.extend(Premise::about(with(NodeSet::EMPTY, node), state, during));
     }
 
     /// Whether the software has a trait in which Rafts may lawfully differ. The `control` adds steps to a
@@ -94,14 +94,14 @@ impl<'a> Script<'a> {
         }
 
         let mut copy = self.clone();
-        copy.plan.extras.premises.clear();
+        copy.plan.premises.clear();
         control(&mut copy);
         run_cheaply(&copy.finish("it is tried out"), false).0.verdict == RunVerdict::Pass
     }
 
     /// The scenario, which ends now and says what it demands.
     pub(super) fn finish(mut self, demand: &str) -> Plan {
-        self.plan.extras.demand = Some(format!("once the cluster is at rest, {demand}"));
+        self.plan.demand = Some(format!("once the cluster is at rest, {demand}"));
         self.plan.duration = self.now.since(Time::ZERO);
         self.plan.events = self.most_events.or_else(|| event_limit(&self.plan));
         self.plan
@@ -110,7 +110,7 @@ impl<'a> Script<'a> {
     /// Drops the beginning, for a duty of a cluster that has just started.
     pub(super) fn start_afresh(&mut self) {
         self.plan.faults.clear();
-        self.plan.extras.premises.clear();
+        self.plan.premises.clear();
         self.now = Time::ZERO;
     }
 
@@ -126,8 +126,18 @@ impl<'a> Script<'a> {
         cluster.priorities.clear();
 
         self.plan.network.default.latency = Distribution::Constant(self.conditions.delay());
-        self.plan.extras.only_requests = true;
+        self.send_only_requests();
         Some(leader)
+    }
+
+    /// Lets the client send this request.
+    pub(super) fn request(&mut self, request: Request) {
+        self.plan.change_clients(|clients| clients.requests.push(request));
+    }
+
+    /// Lets the client send only the requests of the script.
+    pub(super) fn send_only_requests(&mut self) {
+        self.plan.change_clients(|clients| clients.only_requests = true);
     }
 
     /// Lets this many of the longest election timeouts pass.
@@ -179,7 +189,7 @@ impl<'a> Script<'a> {
 
     /// The order that gives all nodes these options, of which it sets those with these names.
     pub(super) fn configure(&self, names: Vec<&'static str>, options: Options) -> Action {
-        let raft = Box::new(Tuning { names, options, variations: self.plan.extras.raft });
+        let raft = Box::new(Tuning { names, options });
         Action::Configure { target: Target::All, raft }
     }
 
@@ -188,6 +198,7 @@ impl<'a> Script<'a> {
         let pause = self.conditions.timeouts(1).nanos() / 4;
         self.plan.storms.push(Storm {
             during: (self.now, self.now + length),
+            trigger: None,
             every: Distribution::Constant(Duration::from_nanos(pause)),
             length: Distribution::Constant(Duration::from_nanos(pause / 2)),
             action: self.configure(vec!["max_batch_bytes"], self.plan.cluster.raft.clone()),

@@ -39,7 +39,7 @@ fn lose_a_read(script: &mut Script<'_>) {
     }
 
     let asked = script.now + script.conditions.delay();
-    script.plan.extras.requests.push(Request::get(asked, member, 0));
+    script.request(Request::get(asked, member, 0));
     script.step("silence", mute, script.conditions.delay().saturating_mul(10));
     script.now += script.patience;
 }
@@ -53,7 +53,7 @@ pub(super) fn ask_every_member(script: &mut Script<'_>, members: NodeSet) -> Spa
     for member in members.iter() {
         for request in [Request::put, Request::get, Request::get] {
             script.now += pause;
-            script.plan.extras.requests.push(request(script.now, member, 0));
+            script.request(request(script.now, member, 0));
         }
     }
     let during = Span::Between(from, script.now + pause);
@@ -160,7 +160,7 @@ pub(super) fn announce_commits(script: &mut Script<'_>) -> Demand {
     let leader = script.rest.leader;
     script.plan.settle = Some(Settle::at(script.now));
     script.now += script.patience;
-    script.plan.extras.requests.push(Request::put(script.now, leader, 0));
+    script.request(Request::put(script.now, leader, 0));
     script.now += within + script.conditions.delay().saturating_mul(4);
     script.expect(Expectation::NoLaggards { within });
     Some("every member has to learn of a commit at once, since the leader announces it")
@@ -177,10 +177,10 @@ pub(super) fn read_locally(script: &mut Script<'_>) -> Demand {
 
     script.start_afresh();
     script.plan.cluster.raft.reads = Reads { by: ReadBy::Local, at_followers: true, max_drift_ppm: 0 };
-    script.plan.extras.only_requests = true;
+    script.send_only_requests();
     script.begin("lasting", Action::Partition(Shape::Isolate(Target::All)), End::Never);
     script.wait(1);
-    script.plan.extras.requests.push(Request::get(script.now, node, 0));
+    script.request(Request::get(script.now, node, 0));
     script.wait(2);
 
     script.expect_answers(Span::Run);

@@ -58,7 +58,7 @@ fn a_member_that_can_catch_up_from_the_log_owes_no_snapshot() {
     let mut duty = scenario_of(&drawn, Some(logs::catch_up_slowly)).expect("it is owed");
 
     for (kept_bytes, wanted) in [(0, Judgement::Held), (1 << 20, Judgement::Waived)] {
-        duty.extras.raft.trailing_bytes = Some(kept_bytes);
+        duty.cluster.raft.quirks.trailing_bytes = Some(kept_bytes);
         assert_eq!(Run::new(&duty).judge().bare_report().expectations[0].verdict, wanted);
     }
 }

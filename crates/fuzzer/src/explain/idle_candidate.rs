@@ -94,8 +94,8 @@ impl Voter {
         Self {
             id,
             timeout: plan.machine(id).raft.election_timeout.1,
-            is_witness: plan.extras.is_witness(id),
-            is_joiner: plan.extras.joiners.contains(id),
+            is_witness: plan.cluster.is_witness(id),
+            is_joiner: plan.cluster.joiners.contains(id),
             hindrances: SortedSet::default(),
             entries: IdMap::default(),
             excused_at: Time::ZERO,
@@ -225,7 +225,7 @@ impl Voters<'_> {
                 }
                 voter.excuse(record);
             } else if action == ActionKind::Configure {
-                let (options, _) = options_at(self.plan, &self.report.faults, voter.id, record.time);
+                let options = options_at(self.plan, &self.report.faults, voter.id, record.time);
                 voter.timeout = options.election_timeout.1;
                 voter.excuse(record);
             }

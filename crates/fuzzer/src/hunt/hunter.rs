@@ -230,7 +230,7 @@ impl<'a> Hunt<'a> {
 
     /// The plan with the rules for single steps, and the most events that it may take.
     fn prepared(&self, mut plan: Plan) -> Plan {
-        plan.extras.strict = claims::strictness(&plan, self.tested());
+        plan.strict = claims::strictness(&plan, self.tested());
         Plan { events: self.events.or_else(|| event_limit(&plan)), ..plan }
     }
 

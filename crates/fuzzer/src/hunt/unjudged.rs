@@ -27,7 +27,7 @@ impl Unjudged {
 
     /// What the judges of a finished run have left out.
     pub(super) fn by(judges: &Judges, plan: &Plan) -> Vec<Self> {
-        let has_lost_track = plan.extras.strict.steps && !judges.judge_steps();
+        let has_lost_track = plan.strict.steps && !judges.judge_steps();
         has_lost_track.then_some(Self::SingleSteps).into_iter().collect()
     }
 }

@@ -66,14 +66,13 @@ pub(super) fn maybe_add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
     let action = aimed_action(words.word(), ranges, Target::EventNode);
 
     // The storm strikes as often as the profile allows, so that it misses few events.
-    let storm = Storm {
+    plan.storms.push(Storm {
         during: (Time::ZERO, profile.settle.from),
+        trigger: Some(storm_trigger(event, Distribution::Uniform(Duration::ZERO, longest_delay))),
         every: gaps_with_mean(ranges.every.least),
         length: Distribution::Uniform(ranges.length.least, longest_fault),
         action,
-    };
-    let trigger = storm_trigger(event, Distribution::Uniform(Duration::ZERO, longest_delay));
-    plan.add_storm(storm, Some(trigger));
+    });
 }
 
 /// For half of all words, adds faults of two storms to the plan that strike together, again and again. The
@@ -192,7 +191,7 @@ fn aimed_action(word: u64, storm: &StormRanges, node: Target) -> Action {
 /// Draws the time from a delicate moment to its fault: from a fraction of one message and one flush, to a few
 /// round trips.
 fn draw_delay(word: u64, plan: &Plan) -> Duration {
-    let message_and_flush = plan.network.default.latency.max().saturating_add(plan.cluster.flush.max());
+    let message_and_flush = plan.network.default.latency.max().saturating_add(plan.cluster.disk.flush.max());
     let shortest = message_and_flush.nanos() / DELAY_FACTOR;
     let longest = message_and_flush.nanos() * DELAY_FACTOR;
     Duration::from_nanos(draw_by_magnitude(word, shortest, longest)).min(plan.duration)

@@ -24,7 +24,7 @@ pub(super) fn late_messages(plan: &Plan) -> f64 {
 
     // A connection may have been backing off since the run began.
     total += seconds(plan.longest_tcp_backoff(duration(seconds_before_settling(plan) + total)));
-    total + plan.extras.reconnect_backoff.map_or(0.0, |(_, longest)| seconds(longest))
+    total + plan.cluster.rpc.reconnect_backoff.map_or(0.0, |(_, longest)| seconds(longest))
 }
 
 /// The longest time by which an action delays a message; 0 if it delays none.

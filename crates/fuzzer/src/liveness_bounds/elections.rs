@@ -63,7 +63,7 @@ impl Timing {
     pub(super) fn new(plan: &Plan, serving: &Serving) -> Self {
         let raft = &plan.cluster.raft;
         let latency = &plan.network.default.latency;
-        let flush = &plan.cluster.flush;
+        let flush = &plan.cluster.disk.flush;
         let timeout = election_timeout(plan);
 
         // A fast clock makes all timers of its node shorter, and a slow clock longer.
@@ -154,10 +154,10 @@ impl Timing {
 
     /// The time until the circuit breakers of leaders are closed; `None` if they may stay open.
     pub(super) fn until_breakers_close(&self, plan: &Plan) -> Option<f64> {
-        let Some(breaker) = &plan.cluster.breaker else { return Some(0.0) };
+        let Some(breaker) = &plan.cluster.rpc.breaker else { return Some(0.0) };
 
         // If even a normal call may time out, a breaker may open again and again.
-        let call_timeout = seconds(plan.cluster.call_timeout);
+        let call_timeout = seconds(plan.cluster.rpc.timeout);
         let calls_succeed = CALL_MARGIN * self.longest_round_trip() < call_timeout;
 
         // An open breaker has to cool down, and then its trial call has to be answered. The bound allows for
@@ -344,7 +344,7 @@ mod tests {
         let text = r#"(format: 1, name: "five", duration: "10s", cluster: (voters: 5))"#;
         let (mut plan, _) = squall_language::scenario::read(text).expect("a scenario");
         plan.network.default.latency = Distribution::Constant(Duration::from_millis(2));
-        plan.cluster.flush = Distribution::Constant(Duration::from_millis(1));
+        plan.cluster.disk.flush = Distribution::Constant(Duration::from_millis(1));
 
         let raft = &mut plan.cluster.raft;
         raft.heartbeat = Duration::from_millis(50);

@@ -70,7 +70,7 @@ pub(crate) fn may_accept_forgeries(plan: &Plan) -> bool {
 
 /// Whether the cluster may never have a stable leader again.
 pub(super) fn may_stay_leaderless(plan: &Plan) -> bool {
-    may_lose_quorum(plan) || may_be_disturbed(plan) || plan.extras.send_queue.is_some()
+    may_lose_quorum(plan) || may_be_disturbed(plan) || plan.cluster.rpc.send_queue.is_some()
 }
 
 /// Whether no quorum of intact disks may be left.

@@ -71,7 +71,7 @@ impl Load {
             Arrival::ClosedLoop { think } => {
                 // An operation takes at least a round trip and a flush, and at most the client's timeout.
                 let fastest_cycle =
-                    seconds(think) + 2.0 * timing.latency.least + seconds(plan.cluster.flush.min());
+                    seconds(think) + 2.0 * timing.latency.least + seconds(plan.cluster.disk.flush.min());
                 let slowest_cycle = seconds(clients.timeout) + seconds(think);
                 Self {
                     entries: count * until_settled / fastest_cycle,

@@ -61,7 +61,7 @@ impl Serving {
     fn with_room_for(extra_messages: f64, plan: &Plan, requests: &Requests) -> Option<Self> {
         let cluster = &plan.cluster;
         let cpu = &cluster.cpu;
-        if !cpu.costs() && !cluster.blocking {
+        if !cpu.costs() && !cluster.disk.blocking {
             return Some(Self::INSTANT);
         }
 
@@ -105,7 +105,7 @@ impl LeaderWork {
     fn new(cluster: &Cluster, requests: &Requests) -> Self {
         let nodes = f64::from(cluster.nodes());
         let usual_cost = cost_of_message(&cluster.cpu, requests.value_bytes + f64::from(ENTRY_OVERHEAD));
-        let blocking_flush = if cluster.blocking { seconds(cluster.flush.max()) } else { 0.0 };
+        let blocking_flush = if cluster.disk.blocking { seconds(cluster.disk.flush.max()) } else { 0.0 };
 
         // Each command arrives, is broadcast, and is answered by all nodes. The same may hold for its commit.
         let broadcasts = if cluster.raft.announce_commits { 2.0 } else { 1.0 };

@@ -144,7 +144,7 @@ fn may_ask_useless_node(plan: &Plan) -> bool {
     let sets_voters = plan
         .actions()
         .any(|action| matches!(action, Action::SetVoters(_) | Action::Demote(_) | Action::AddVoter(_)));
-    let storms_wait_for_events = !plan.extras.storm_triggers.is_empty();
+    let storms_wait_for_events = plan.storm_triggers().next().is_some();
 
     single_fault_sidelines_node || sets_voters || (plan.members_vary() && storms_wait_for_events)
 }

@@ -73,10 +73,10 @@ pub(super) fn no_laggards(
 fn are_leaders_judged(plan: &Plan) -> bool {
     let cluster = &plan.cluster;
     let software_promises = matches!(cluster.implementation, Implementation::Squall | Implementation::RaftRs);
-    let storms_wait_for_events = !plan.extras.storm_triggers.is_empty();
+    let storms_wait_for_events = plan.storm_triggers().next().is_some();
 
     // A leader is excused if it may be busy or deceived, or if a fault changes its clock, disk or options.
-    let may_be_busy = cluster.cpu.costs() || cluster.blocking;
+    let may_be_busy = cluster.cpu.costs() || cluster.disk.blocking;
     let may_be_altered = plan.actions().any(|action| {
         matches!(action, Action::Drift { .. } | Action::LoseFlush(_) | Action::Configure { .. })
     });

@@ -190,6 +190,7 @@ impl Recovery {
                     let at_most = Duration::from_nanos(bound.nanos().saturating_sub(self.watched.nanos()));
                     Expectation::Downtime {
                         clients: None,
+                        only_writes: false,
                         at_least: None,
                         at_most: Some(at_most),
                         during: Span::Settle,

@@ -113,7 +113,7 @@ impl Probes {
     pub(crate) fn with_premises(&self, mut probe: Plan) -> Plan {
         let Some(disarray) = self.disarray.greatest().filter(|_| probe.members_vary()) else { return probe };
         let during = (disarray.at, Time::ZERO + probe.duration);
-        probe.extras.premises = premises(&disarray.members, probe.cluster.nodes(), during);
+        probe.premises = premises(&disarray.members, probe.cluster.nodes(), during);
         probe
     }
 
@@ -193,7 +193,7 @@ fn asking_all_members(healed: &Plan) -> Option<Plan> {
     for member in healed.cluster.members().all().iter() {
         for request in [Request::put, Request::get] {
             at += timeout;
-            probe.extras.requests.push(request(at, member, ASKED_KEY));
+            probe.change_clients(|clients| clients.requests.push(request(at, member, ASKED_KEY)));
         }
     }
 

@@ -96,7 +96,7 @@ fn exemption_by_faults(plan: &Plan) -> Option<Exemption> {
     if may_accept_forgeries(plan) {
         return Some(Exemption::Forgeries);
     }
-    if plan.extras.send_queue.is_some() {
+    if plan.cluster.rpc.send_queue.is_some() {
         return Some(Exemption::SendQueues);
     }
 

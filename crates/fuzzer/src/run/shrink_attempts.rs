@@ -104,7 +104,7 @@ impl Original {
         let is_reference = script.cluster.implementation == Implementation::Squall && !script.breaks_raft();
         let reference_misses =
             if is_reference { CONTROL_SEEDS } else { runs.reference_misses(CONTROL_SEEDS) };
-        let has_unchecked_demand = script.extras.demand.is_some() && reference_misses == CONTROL_SEEDS;
+        let has_unchecked_demand = script.demand.is_some() && reference_misses == CONTROL_SEEDS;
         Some(Self {
             presumed: has_unchecked_demand.then(|| Features::of(script)),
             causes: runs.causes(&likeness),

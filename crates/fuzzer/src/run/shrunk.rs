@@ -41,7 +41,7 @@ pub fn named(mut plan: Plan, signature: &Signature) -> Plan {
     let load = if plan.clients.is_some() { "clients" } else { "no clients" };
     let bug = plan.cluster.raft.bug.map(|bug| format!(" The bug {bug:?} is planted.")).unwrap_or_default();
     plan.about = format!("{rule} It takes {nodes}, {faults} and {load}.{bug}");
-    plan.extras.allows_data_loss &= plan.can_lose_data();
+    plan.allows_data_loss &= plan.can_lose_data();
     Plan { name, ..plan }
 }
 

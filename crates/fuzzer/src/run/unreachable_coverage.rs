@@ -24,7 +24,7 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
         Point::Event(Event::SnapshotSent) => plan.counts_sent_snapshots(),
         Point::Event(Event::FrameRejected) => tampered() || plan.clients.is_some(),
         Point::Event(Event::NodeStopped) => {
-            plan.extras.refuse_torn_tail
+            plan.cluster.disk.refuse_torn_tail
                 || any(|it| matches!(it, Action::Rot(_) | Action::RotIn { .. } | Action::LoseFlush(_)))
         }
         Point::Event(event) => is_possible(event, plan),
@@ -35,8 +35,8 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
         Point::Frame(Rejection::Cluster) => is_possible(Event::ClusterWrong, plan),
         Point::Frame(_) | Point::Right(_) => tampered(),
         Point::Transfer(_) => any(|it| matches!(it, Action::Transfer(_))),
-        Point::Change(NoChange::TooManyLearners) if plan.extras.raft.max_learners.is_none() => false,
-        Point::Change(NoChange::LearnerBehind) if !plan.extras.raft.refuse_early_promotion => false,
+        Point::Change(NoChange::TooManyLearners) if plan.cluster.raft.quirks.max_learners.is_none() => false,
+        Point::Change(NoChange::LearnerBehind) if !plan.cluster.raft.quirks.refuse_early_promotion => false,
         Point::Change(_) | Point::Aborted(_) => any(Action::changes_members),
         Point::Turn(..) | Point::Vote(_) => true,
     }

@@ -81,12 +81,10 @@ impl Resolver {
             plan.expectations.iter().filter_map(|expectation| self.with_times(*expectation, plan));
 
         // The storms go, since each of their faults is in the script.
-        let mut extras = plan.extras.clone();
-        extras.storm_triggers.clear();
-        extras.passes_untested = false;
+
         Plan {
             seed,
-            extras,
+            passes_untested: false,
             faults,
             storms: Vec::new(),
             names: Vec::new(),

@@ -119,8 +119,8 @@ pub(super) fn without_each_expectation(plan: &Plan) -> Vec<Plan> {
 /// Removes settling, premises, and all expectations except those of a violation.
 pub(crate) fn drop_recovery(plan: &mut Plan) {
     plan.settle = None;
-    plan.extras.premises.clear();
-    plan.extras.demand = None;
+    plan.premises.clear();
+    plan.demand = None;
     plan.expectations.retain(|expectation| matches!(expectation, Expectation::Violates(_)));
 }
 
@@ -128,7 +128,7 @@ pub(crate) fn drop_recovery(plan: &mut Plan) {
 pub(crate) fn drop_events_after_end(plan: &mut Plan) {
     let end = Time::ZERO + plan.duration;
     plan.faults.retain(|fault| begin(fault) < end);
-    plan.extras.requests.retain(|request| request.at < end);
+    plan.change_clients(|clients| clients.requests.retain(|request| request.at < end));
     for fault in &mut plan.faults {
         if finish(fault).is_some_and(|until| until >= end) {
             fault.end = End::Never;
@@ -184,7 +184,7 @@ fn without_last(plan: &Plan) -> Option<Plan> {
 
 /// Dissolves the groups of clients, and drops the expectations about them.
 pub(crate) fn without_groups(mut plan: Plan) -> Plan {
-    plan.extras.groups.clear();
+    plan.change_clients(|clients| clients.groups.clear());
     plan.expectations.retain(|expectation| expectation.group().is_none());
     plan
 }
@@ -216,28 +216,33 @@ fn renumber(plan: &mut Plan, number: Numbering<'_>) {
     let if_any = |nodes: Option<NodeSet>| nodes.map(renumbered).filter(|nodes| !nodes.is_empty());
 
     // The settings of single nodes.
-    let extras = &mut plan.extras;
-    extras.nodes = extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
-    for own in extras.nodes.values_mut() {
+    let cluster = &mut plan.cluster;
+    cluster.overrides =
+        cluster.overrides.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
+    for own in cluster.overrides.values_mut() {
         own.voters = if_any(own.voters);
     }
-    extras.joiners = renumbered(extras.joiners);
-    extras.own_links = renumbered(extras.own_links);
-    retain_nodes(&mut plan.cluster.priorities, number);
-    retain_nodes(&mut plan.cluster.drifts_ppm, number);
+    cluster.joiners = renumbered(cluster.joiners);
 
-    // Groups of clients stay, even if their nodes go.
-    for group in &mut extras.groups {
-        group.nodes = if_any(group.nodes);
-        group.beside = group.beside.and_then(number);
+    retain_nodes(&mut cluster.priorities, number);
+    retain_nodes(&mut cluster.drifts_ppm, number);
+
+    // Groups of clients stay, even if their nodes go. Requests go with their nodes.
+    if let Some(clients) = &mut plan.clients {
+        for group in &mut clients.groups {
+            group.nodes = if_any(group.nodes);
+            group.beside = group.beside.and_then(number);
+        }
+        clients.own_links = renumbered(clients.own_links);
+        clients.requests.retain_mut(|request| renumber_node(&mut request.node, number));
     }
 
-    // Premises, requests, links and faults go with their nodes.
-    extras.premises.retain_mut(|premise| {
+    // So do premises, links and faults.
+    plan.premises.retain_mut(|premise| {
         premise.nodes = renumbered(premise.nodes);
         !premise.nodes.is_empty()
     });
-    extras.requests.retain_mut(|request| renumber_node(&mut request.node, number));
+
     plan.network.links.retain_mut(|(from, to, _)| renumber_node(from, number) && renumber_node(to, number));
     plan.faults.retain_mut(|fault| renumber_targets(&mut fault.action, number));
 
@@ -322,10 +327,10 @@ pub(crate) fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
     ];
 
     // Scripted requests go one by one.
-    for place in 0..plan.extras.requests.len() {
-        let mut without = plan.clone();
-        without.extras.requests.remove(place);
-        smaller.push(without);
+    for place in 0..plan.requests().len() {
+        smaller.push(with_clients(plan, |clients| {
+            clients.requests.remove(place);
+        }));
     }
 
     smaller.retain(|proposal| proposal != plan);
@@ -335,19 +340,13 @@ pub(crate) fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
 /// A copy of the plan with a change to its clients, if it has any.
 fn with_clients(plan: &Plan, change: impl FnOnce(&mut Clients)) -> Plan {
     let mut plan = plan.clone();
-    if let Some(clients) = &mut plan.clients {
-        change(clients);
-    }
+    plan.change_clients(change);
     plan
 }
 
-/// The plan without clients and scripted requests.
+/// The plan without clients, and without the expectations about their groups.
 fn without_load(plan: &Plan) -> Plan {
-    let mut plan = without_groups(plan.clone());
-    plan.clients = None;
-    plan.extras.requests.clear();
-    plan.extras.only_requests = false;
-    plan
+    Plan { clients: None, ..without_groups(plan.clone()) }
 }
 
 fn without_sessions(plan: &Plan) -> Plan {
@@ -362,11 +361,12 @@ fn without_sessions(plan: &Plan) -> Plan {
 }
 
 fn with_one_key(plan: &Plan) -> Plan {
-    let mut plan = with_clients(plan, |clients| clients.keys = 1);
-    for request in &mut plan.extras.requests {
-        request.key = 0;
-    }
-    plan
+    with_clients(plan, |clients| {
+        clients.keys = 1;
+        for request in &mut clients.requests {
+            request.key = 0;
+        }
+    })
 }
 
 /// Replaces all clients by one. The total of an open-loop load stays the same.
@@ -409,9 +409,9 @@ pub(crate) fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = with(
         plan,
         &[
-            &|plan| plan.extras.skip_role_checks = false,
-            &|plan| plan.extras.measured_flushes = None,
-            &|plan| plan.extras.transport = Transport::Datagrams,
+            &|plan| plan.cluster.rpc.skip_role_checks = false,
+            &|plan| plan.cluster.disk.measured = None,
+            &|plan| plan.network.transport = Transport::Datagrams,
         ],
     );
     smaller.extend(plainer_links(plan));
@@ -479,14 +479,14 @@ fn plainer_nodes(plan: &Plan) -> Vec<Plan> {
         plan,
         &[
             &free,
-            &|plan| plan.cluster.blocking = false,
+            &|plan| plan.cluster.disk.blocking = false,
             &same_cost_for_all_sizes,
             &|plan| plan.cluster.cpu.lanes = Lanes::One,
             &|plan| plan.cluster.cpu.when_full = WhenFull::DropNewest,
-            &|plan| plan.cluster.call_timeout = Duration::from_millis(150),
-            &|plan| plan.cluster.breaker = None,
-            &|plan| plan.extras.send_queue = None,
-            &|plan| plan.extras.reconnect_backoff = None,
+            &|plan| plan.cluster.rpc.timeout = Duration::from_millis(150),
+            &|plan| plan.cluster.rpc.breaker = None,
+            &|plan| plan.cluster.rpc.send_queue = None,
+            &|plan| plan.cluster.rpc.reconnect_backoff = None,
             &|plan| plan.cluster.logs = Logs::Same,
             &|plan| shorter_logs(&mut plan.cluster.logs),
             &|plan| plan.cluster.first_leader = None,
@@ -512,8 +512,8 @@ fn plainer_delays(plan: &Plan) -> Vec<Plan> {
         Distribution::Constant(ms(1)),
         Distribution::Uniform(Duration::from_micros(500), ms(2)),
     ];
-    for flush in plainer_than(plan.cluster.flush, &flushes) {
-        smaller.push(edited(plan, |plan| plan.cluster.flush = flush));
+    for flush in plainer_than(plan.cluster.disk.flush, &flushes) {
+        smaller.push(edited(plan, |plan| plan.cluster.disk.flush = flush));
     }
     smaller
 }
@@ -521,7 +521,7 @@ fn plainer_delays(plan: &Plan) -> Vec<Plan> {
 /// Removes the cost of messages, and faults that slow nodes down.
 fn free(plan: &mut Plan) {
     plan.cluster.cpu = Cpu::FREE;
-    plan.cluster.blocking = false;
+    plan.cluster.disk.blocking = false;
     plan.faults.retain(|fault| !matches!(fault.action, Action::Slow { .. }));
 }
 
@@ -725,7 +725,7 @@ pub(crate) fn sooner(plan: &Plan, from: Time, by: Duration) -> Plan {
     }
 
     // A premise describes the cluster that the next fault meets, so it moves with that fault.
-    for premise in &mut plan.extras.premises {
+    for premise in &mut plan.premises {
         let (begins, ends) = premise.during;
         if ends >= from {
             let begins = Time::from_nanos(begins.nanos().saturating_sub(by.nanos()));

@@ -112,10 +112,10 @@ fn shorter_ending_faults(plan: &Plan, at: Time) -> Vec<Plan> {
 
 /// Lets clients start with the run, or after half the time.
 fn sooner_clients(plan: &Plan, _: Time) -> Vec<Plan> {
-    let half_ms = plan.extras.clients_start.nanos() / 1_000_000 / 2;
+    let half_ms = plan.clients_start().nanos() / 1_000_000 / 2;
     let mut smaller = Vec::new();
     for start in [Time::ZERO, Time::ZERO + Duration::from_millis(half_ms)] {
-        smaller.extend(changed(plan, |plan| plan.extras.clients_start = start));
+        smaller.extend(changed(plan, |plan| plan.change_clients(|clients| clients.start = start)));
     }
     smaller
 }

@@ -79,9 +79,9 @@ fn significant(number: f64, digits: usize) -> f64 {
 fn lengths(plan: &mut Plan) -> Vec<&mut Duration> {
     let Plan { cluster, network, clients, .. } = plan;
     let (least, most) = &mut cluster.raft.election_timeout;
-    let mut all = vec![&mut cluster.raft.heartbeat, least, most, &mut cluster.call_timeout];
+    let mut all = vec![&mut cluster.raft.heartbeat, least, most, &mut cluster.rpc.timeout];
     all.extend([&mut cluster.cpu.cost_per_frame, &mut cluster.cpu.cost_per_kib]);
-    all.extend(bounds(&mut cluster.flush));
+    all.extend(bounds(&mut cluster.disk.flush));
     all.extend(bounds(&mut network.default.latency));
     all.extend(bounds(&mut network.clients.latency));
     if let Some(clients) = clients {

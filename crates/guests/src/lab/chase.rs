@@ -174,7 +174,8 @@ fn returning_leaders(run: &Run, departure: &Event) -> Vec<Plan> {
         add_fault(&mut plan, apart..back, Action::Partition(Shape::Groups(vec![pair, vec![Target::Rest]])));
         add_fault(&mut plan, back..end, cut_off(Target::Node(follower)));
         add_fault(&mut plan, successor_leaves..end, cut_off(Target::Leader));
-        plan.extras.requests.extend((0..STRANDED_COMMANDS).map(|_| Request::put(apart, leader, 0)));
+        let commands = (0..STRANDED_COMMANDS).map(|_| Request::put(apart, leader, 0));
+        plan.change_clients(|clients| clients.requests.extend(commands));
         plans.push(plan);
     }
     plans

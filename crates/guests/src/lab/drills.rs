@@ -106,7 +106,7 @@ impl Drill {
             Self::Backlog(commands) => add_backlog(&mut plan, commands, part),
         }
 
-        plan.extras.requests.sort_by_key(|request| request.at);
+        plan.change_clients(|clients| clients.requests.sort_by_key(|request| request.at));
         plan
     }
 }
@@ -114,13 +114,13 @@ impl Drill {
 /// A random run without its faults and its random commands, on a network as fast as the course's.
 pub(super) fn reliable(mut plan: Plan) -> Plan {
     plan.cluster.voters = 3;
-    plan.cluster.flush = Distribution::Constant(Duration::ZERO);
+    plan.cluster.disk.flush = Distribution::Constant(Duration::ZERO);
     if plan.cluster.raft.snapshot_every.is_some() {
         plan.cluster.raft.snapshot_every = NonZeroU32::new(TEN_COMMANDS);
     }
 
     // Nothing is lost. The course's tester calls `Start` directly, so commands take no time to arrive.
-    plan.retain_storms(|_| false);
+    plan.storms.clear();
     plan.settle = None;
     plan.network.default.latency =
         Distribution::Uniform(Duration::from_micros(100), Duration::from_micros(400));
@@ -132,7 +132,7 @@ pub(super) fn reliable(mut plan: Plan) -> Plan {
     if let Some(clients) = &mut plan.clients {
         clients.count = 1;
         clients.backoff.attempts = NonZeroU32::new(1);
-        plan.extras.only_requests = true;
+        clients.only_requests = true;
     }
     plan
 }
@@ -209,7 +209,7 @@ pub(super) fn prolonged(script: &Plan, period: &Range<Time>) -> Plan {
     }
 
     // The cluster can reach agreement only if commands keep coming.
-    plan.extras.requests.retain(|request| request.at < period.end);
+    plan.change_clients(|clients| clients.requests.retain(|request| request.at < period.end));
     give_steadily(&mut plan, period.end);
     plan
 }
@@ -227,12 +227,10 @@ fn some_nodes(count: u32, servers: u32, luck: &mut Expansion) -> NodeSet {
 
 /// Gives each server a command at each of these times, if the part has commands.
 fn give(plan: &mut Plan, times: impl IntoIterator<Item = Time>) {
-    if plan.clients.is_none() {
-        return;
-    }
+    let Some(clients) = &mut plan.clients else { return };
     for time in times {
         let servers = (1..=plan.cluster.voters).map(NodeId);
-        plan.extras.requests.extend(servers.map(|server| Request::put(time, server, 0)));
+        clients.requests.extend(servers.map(|server| Request::put(time, server, 0)));
     }
 }
 

@@ -247,9 +247,7 @@ fn may_replace(smaller: &Plan, original: &Tried) -> bool {
 
     // A cluster with fewer commands owes less, so it would stall for another reason.
     let is_stall = matches!(original.run.failure, Some(Failure::Stalled(_)));
-    let has_same_load =
-        smaller.clients == original.plan.clients && smaller.extras.requests == original.plan.extras.requests;
-    has_same_load || !is_stall
+    smaller.clients == original.plan.clients || !is_stall
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@
 
 use super::parts::name_of;
 use squall::cli::lab::Part;
-use squall_core::plan::{Action, Clients, Implementation, Mix, Plan, Profile};
+use squall_core::plan::{Action, Clients, Implementation, Mix, Plan, Profile, Rpc};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz;
@@ -93,19 +93,21 @@ impl Storms {
         let profile = if is_beyond { &self.beyond_the_course } else { &self.like_the_course };
         let mut plan = fuzz::draw(profile, seed);
 
-        // The fuzzer also draws things that the lab lacks. Of the extras, only the triggers of faults stay.
-        let drawn_extras = std::mem::take(&mut plan.extras);
-        plan.extras.storm_triggers = drawn_extras.storm_triggers;
+        // The fuzzer also draws things that the lab lacks.
+        plan.cluster.rpc = Rpc::plain(plan.cluster.rpc.timeout);
+        plan.allows_data_loss = false;
         plan.cluster.raft.eager_votes = false;
         if let Some(clients) = &mut plan.clients {
             clients.mix = Mix { put: 1, get: 0, cas: 0 };
+            clients.deletes = Rate::ZERO;
+            clients.leave_busy = false;
         }
 
         // Saves take no time, as in the course. Only in every other run with crashes do they take a moment,
         // so that a crash may come between two of them.
         let has_crashes = plan.actions().any(|action| matches!(action, Action::Crash(_)));
         if seed.is_multiple_of(2) || !has_crashes {
-            plan.cluster.flush = Distribution::Constant(Duration::ZERO);
+            plan.cluster.disk.flush = Distribution::Constant(Duration::ZERO);
         }
 
         Plan { seed, duration: DEADLINE, expectations: Vec::new(), ..plan }
@@ -157,19 +159,17 @@ pub(super) fn objection(plan: &Plan) -> Option<&'static str> {
 
 /// Whether the clients of a plan may send anything but plain writes of 8 bytes to one key.
 fn has_other_commands(plan: &Plan) -> bool {
-    let extras = &plan.extras;
+    let Some(clients) = &plan.clients else { return false };
 
     // A mix matters only if clients choose commands at random, beside the scripted requests.
-    let chooses_others = |mix: Mix| !extras.only_requests && !has_only_puts(mix);
-    if let Some(clients) = &plan.clients
-        && (chooses_others(clients.mix) || !has_size_of_lab(clients) || clients.sessions.is_some())
-    {
+    let chooses_others = |mix: Mix| !clients.only_requests && !has_only_puts(mix);
+    if chooses_others(clients.mix) || !has_size_of_lab(clients) || clients.sessions.is_some() {
         return true;
     }
 
-    let has_other_groups = extras.groups.iter().filter_map(|group| group.mix).any(chooses_others);
-    let has_scripted_reads = extras.requests.iter().any(|request| request.reads);
-    has_other_groups || has_scripted_reads || extras.deletes != Rate::ZERO
+    let has_other_groups = clients.groups.iter().filter_map(|group| group.mix).any(chooses_others);
+    let has_scripted_reads = clients.requests.iter().any(|request| request.reads);
+    has_other_groups || has_scripted_reads || clients.deletes != Rate::ZERO
 }
 
 /// Whether a smaller plan still asks only what the lab does: an odd cluster of three or more, messages that

@@ -246,7 +246,7 @@ impl Inquiry<'_> {
     fn behind_lost_quorum(&self, leader: NodeId, at: Time) -> Sources {
         let min_timeout = self.history.min_election_timeout();
         let max_timeout = self.history.max_election_timeout();
-        let quorum_timeout = self.history.plan.extras.raft.quorum_timeout.unwrap_or(min_timeout);
+        let quorum_timeout = self.history.plan.cluster.raft.quirks.quorum_timeout.unwrap_or(min_timeout);
         let hiding_quorum = |from: Time, min_delay: Duration| {
             self.blamed_during(Period::new(from, at), min_delay, |moment| moment.ways_to_hear_quorum(leader))
         };

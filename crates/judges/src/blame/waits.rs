@@ -151,14 +151,14 @@ impl History<'_> {
 
         // A node may not even try while it waits to reconnect, or while its circuit breaker is open.
         allowance = allowance.saturating_add(self.longest_reconnect_backoff());
-        if let Some(breaker) = cluster.breaker {
-            allowance = allowance.saturating_add(breaker.cool_down).saturating_add(cluster.call_timeout);
+        if let Some(breaker) = cluster.rpc.breaker {
+            allowance = allowance.saturating_add(breaker.cool_down).saturating_add(cluster.rpc.timeout);
         }
 
         // Entries are sent again only once their call has failed, and they may have to wait for a snapshot.
         // Votes are asked for again by the timer.
         if awaited != Awaited::Votes {
-            allowance = allowance.saturating_add(cluster.call_timeout);
+            allowance = allowance.saturating_add(cluster.rpc.timeout);
             allowance = allowance.saturating_add(self.longest_wait_for_snapshot(by));
         }
         allowance
@@ -264,7 +264,7 @@ impl History<'_> {
     /// voter at some time, may not have heard of its vote.
     fn knows_it_votes(&self, node: NodeId, at: Time) -> bool {
         let began_as_voter =
-            self.plan.initial_members(node).votes(node) && !self.plan.extras.joiners.contains(node);
+            self.plan.initial_members(node).votes(node) && !self.plan.cluster.joiners.contains(node);
         let mut memberships = self.memberships.iter().filter(|(since, _)| *since <= at);
         began_as_voter && memberships.all(|(_, members)| members.votes(node))
     }

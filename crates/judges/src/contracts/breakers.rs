@@ -51,7 +51,7 @@ struct Model {
 impl Breakers {
     pub(super) fn new(plan: &Plan) -> Self {
         Self {
-            of_nodes: plan.cluster.breaker,
+            of_nodes: plan.cluster.rpc.breaker,
             of_clients: plan.clients.as_ref().and_then(|clients| clients.breaker),
             nodes: plan.cluster.nodes(),
             longest_silence: plan.cluster.raft.heartbeat.saturating_mul(2),

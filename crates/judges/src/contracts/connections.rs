@@ -33,9 +33,9 @@ struct Outage {
 impl Connections {
     pub(super) const fn new(plan: &Plan) -> Self {
         Self {
-            send_queue: plan.extras.send_queue,
+            send_queue: plan.cluster.rpc.send_queue,
             queued: SortedMap::new(),
-            backoff: plan.extras.reconnect_backoff,
+            backoff: plan.cluster.rpc.reconnect_backoff,
             outages: SortedMap::new(),
         }
     }

@@ -64,7 +64,7 @@ impl Contracts {
     pub(crate) fn new(plan: &Plan) -> Self {
         Self {
             has_stimuli: false,
-            is_judging: plan.extras.strict.defences,
+            is_judging: plan.strict.defences,
             reactions: Reactions::default(),
             breakers: Breakers::new(plan),
             connections: Connections::new(plan),

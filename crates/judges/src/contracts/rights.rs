@@ -24,9 +24,9 @@ pub(super) struct Rights {
 impl Rights {
     pub(super) fn new(plan: &Plan) -> Self {
         Self {
-            apply: !plan.extras.skip_role_checks,
+            apply: !plan.cluster.rpc.skip_role_checks,
             reads: plan.cluster.raft.reads,
-            forwards: plan.extras.forwards,
+            forwards: plan.cluster.rpc.forward,
         }
     }
 

@@ -15,7 +15,7 @@ const FASTEST_PPM: i32 = 500_000;
 #[derive(Clone, Debug)]
 pub(crate) struct PromisedOptions {
     planned: Vec<Options>,
-    quirks: Quirks,
+
     /// The faults of the plan that change settings.
     tunings: Vec<(FaultSource, Tuning)>,
     /// Those that are active, in order of beginning.
@@ -38,7 +38,7 @@ impl PromisedOptions {
     /// Holds the nodes to the options of the plan; `None` if it does not ask for that.
     pub(crate) fn new(plan: &Plan, checkers: &mut Checkers) -> Option<Self> {
         // An imitated system has timers and rules of its own.
-        if !plan.extras.strict.options || plan.extras.system.is_some() {
+        if !plan.strict.options || plan.cluster.system.is_some() {
             return None;
         }
 
@@ -54,7 +54,7 @@ impl PromisedOptions {
         let promised = Self {
             // The checkers must not know which bug is planted.
             planned: plan.machines().map(|machine| Options { bug: None, ..machine.raft }).collect(),
-            quirks: plan.extras.raft,
+
             tunings,
             active: Vec::new(),
             exempt: NodeSet::EMPTY,
@@ -112,16 +112,16 @@ impl PromisedOptions {
 
     fn tell(&self, nodes: NodeSet, checkers: &mut Checkers) {
         for node in nodes.iter() {
-            let (mut options, mut quirks) = (self.planned[node.slot()].clone(), self.quirks);
+            let mut options = self.planned[node.slot()].clone();
             for active in self.active.iter().filter(|active| active.nodes.contains(node)) {
-                self.tunings[active.place].1.apply(&mut options, &mut quirks);
+                self.tunings[active.place].1.apply(&mut options);
             }
             if self.lacks_batch_limit {
                 options.max_batch_bytes = u32::MAX;
             }
 
             // Quirks bend the rules on purpose.
-            let is_plain = quirks == Quirks::default() && !self.exempt.contains(node);
+            let is_plain = options.quirks == Quirks::default() && !self.exempt.contains(node);
             checkers.hold_to(node, is_plain.then_some(options));
         }
     }

@@ -58,7 +58,7 @@ pub(crate) struct Tested<'a> {
 impl Tested<'_> {
     pub(crate) fn untested(&self) -> Vec<Untested> {
         // A finding passes once its bug is fixed, and the fix may well be a refusal, or change who leads.
-        if self.plan.found.is_some() || self.plan.extras.passes_untested {
+        if self.plan.found.is_some() || self.plan.passes_untested {
             return Vec::new();
         }
 
@@ -89,7 +89,7 @@ impl Tested<'_> {
     fn no_fault_began(&self) -> Option<String> {
         // A storm with a trigger reacts to the cluster, so one that never fires may be the good outcome.
         let is_scripted = !self.plan.faults.is_empty();
-        let has_faults = is_scripted || self.plan.storms.len() > self.plan.extras.storm_triggers.len();
+        let has_faults = is_scripted || self.plan.storms.iter().any(|storm| storm.trigger.is_none());
         let counts = |fault: &&FaultSpan| !is_scripted || matches!(fault.source, FaultSource::Fault(_));
         let has_begun = self.faults.iter().filter(counts).any(|fault| fault.from_ns.is_some());
         if !has_faults || has_begun || self.foresees(Event::FaultSkipped) {

@@ -150,7 +150,7 @@ pub(crate) fn waivers(
 
 /// Whether a plan lets this guarantee be waived at all.
 fn is_granted(what: Waived, plan: &Plan) -> bool {
-    what == Waived::Reads || !plan.extras.strict.safety
+    what == Waived::Reads || !plan.strict.safety
 }
 
 /// Why a healthy core is excused, given the nodes with lasting faults and the leaders; none if it is not.
@@ -180,7 +180,7 @@ fn by_reads(plan: &Plan) -> Option<(Waived, &'static str)> {
     if plan.cluster.raft.reads.by == ReadBy::Lease && plan.timeouts_differ() && !is_expected() {
         return Some((Waived::Reads, "leases rest on election timeouts that differ between nodes"));
     }
-    ((plan.cluster.raft.reads.by == ReadBy::Local || plan.extras.has_local_readers()) && !is_expected())
+    ((plan.cluster.raft.reads.by == ReadBy::Local || plan.has_local_readers()) && !is_expected())
         .then_some((Waived::Reads, "nodes answer reads without asking anybody"))
 }
 

@@ -167,7 +167,7 @@ impl Observed<'_> {
 
     /// The time that this number of heartbeats takes, by the settings that a leader had at some time.
     fn heartbeats(&self, number: u64, tenure: &Tenure, at: Time) -> Duration {
-        let (options, _) = options_at(self.plan, self.faults.iter().copied(), tenure.leader, at);
+        let options = options_at(self.plan, self.faults.iter().copied(), tenure.leader, at);
         options.heartbeat.saturating_mul(number)
     }
 

@@ -61,7 +61,7 @@ fn why_skipped(fault: &Fault, came: bool, plan: &Plan) -> &'static str {
     let exists =
         matches!(hits, Hits::Nodes(Target::Node(_) | Target::Nodes(_) | Target::All | Target::EventNode));
     let may_wait = |it: &Action| {
-        matches!(it, Action::Hang(_)) || plan.extras.forwards && matches!(it, Action::OperatorAt(_))
+        matches!(it, Action::Hang(_)) || plan.cluster.rpc.forward && matches!(it, Action::OperatorAt(_))
     };
     match (fault.start, asks, exists) {
         (Start::At(_), true, true) if plan.actions().any(may_wait) => "the request reached no working leader",

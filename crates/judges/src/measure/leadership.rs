@@ -109,7 +109,7 @@ impl Places {
             stalls: 0,
         };
         let nodes = plan.cluster.nodes() as usize;
-        let is_fetched = plan.extras.system.is_some_and(System::dials_both_ways);
+        let is_fetched = plan.cluster.system.is_some_and(System::dials_both_ways);
         let link = |loss: Rate| Link { takings: u32::from(loss == Rate::ONE), is_fetched, ..Link::default() };
         let mut places = Self {
             nodes: (0..plan.cluster.nodes()).map(down).collect(),

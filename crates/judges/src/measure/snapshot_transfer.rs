@@ -1,7 +1,7 @@
 //! Estimates from a plan's settings what it takes to send a snapshot.
 
 use squall_core::plan::{Link, Plan};
-use squall_core::replica::{Options, Quirks};
+use squall_core::replica::Options;
 use squall_core::time::Duration;
 
 /// About the number of bytes that a key or a session takes in a snapshot, besides its value.
@@ -21,12 +21,12 @@ pub struct SnapshotTransfer {
 
 impl SnapshotTransfer {
     /// The transfer by a leader with these settings.
-    pub fn new(plan: &Plan, options: &Options, quirks: &Quirks) -> Self {
+    pub fn new(plan: &Plan, options: &Options) -> Self {
         let estimate = plan.clients.as_ref().map_or(0, |clients| {
             let items = u64::from(clients.keys) + u64::from(clients.count);
             items * (u64::from(clients.value_bytes) + BYTES_PER_ITEM)
         });
-        let bytes = plan.extras.raft.snapshot_bytes.unwrap_or(estimate);
+        let bytes = plan.cluster.raft.quirks.snapshot_bytes.unwrap_or(estimate);
 
         // All bytes have to pass the narrowest link.
         let on_link = links(plan).filter_map(|link| link.bandwidth).min().map_or(0, |bytes_per_second| {
@@ -36,7 +36,7 @@ impl SnapshotTransfer {
 
         // Each chunk waits for the answer to the one before it, and a setting may add a fixed time.
         let chunks = bytes.div_ceil(options.snapshot_chunk.get().into());
-        let fixed = quirks.snapshot_transfer.unwrap_or_default();
+        let fixed = options.quirks.snapshot_transfer.unwrap_or_default();
         let time = longest_call(plan).saturating_mul(chunks).saturating_add(fixed).saturating_add(on_link);
         Self { bytes, chunks, time }
     }

@@ -49,7 +49,7 @@ impl Processors {
             nodes: plan.machines().filter(|_| has_costs).map(|machine| (machine.cpu, 0)).collect(),
             factors: fault_sources::actions(plan).filter_map(factor).collect(),
             slowed: Vec::new(),
-            start: plan.extras.clients_start,
+            start: plan.clients_start(),
             window: 0,
             total: 0,
             peak: 0,

@@ -27,7 +27,7 @@ pub(super) fn needs_audit(plan: &Plan) -> bool {
     // These rules are about the loss itself, and a planted bug is there to show all that follows from it.
     let about_loss = [Property::AcknowledgedWrites, Property::CommittedChain, Property::LeaderCompleteness];
     let expects_loss = expected.any(|property| plan.breaks_raft() || about_loss.contains(&property));
-    may_go_unnoticed && !expects_loss && !plan.extras.allows_data_loss
+    may_go_unnoticed && !expects_loss && !plan.allows_data_loss
 }
 
 /// The broken rule, if the audit has found a loss.

@@ -44,7 +44,7 @@ impl Judges {
     pub fn new(plan: &Plan) -> Self {
         let expects_violation = plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_)));
         let mut checkers = Checkers::of(plan.cluster.nodes(), plan.cluster.members());
-        let strict = plan.extras.strict;
+        let strict = plan.strict;
 
         // OmniPaxos is no Raft, so the model of single steps does not fit it.
         if (strict.steps || strict.options) && plan.cluster.implementation != Implementation::OmniPaxos {
@@ -55,7 +55,7 @@ impl Judges {
             checkers.trust_terms();
         }
         checkers.set_clocks(&plan.cluster.drifts_ppm);
-        for node in plan.extras.nodes.keys() {
+        for node in plan.cluster.overrides.keys() {
             checkers.start_with(*node, plan.initial_members(*node));
         }
         let forgets = |action: &Action| {

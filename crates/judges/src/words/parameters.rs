@@ -20,7 +20,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
     let raft = &plan.cluster.raft;
     let (least, most) = raft.election_timeout;
     let mut all = vec![("duration", plan.duration.to_string()), ("voters", plan.cluster.voters.to_string())];
-    all.extend(plan.extras.system.map(|system| ("like", system.name().into())));
+    all.extend(plan.cluster.system.map(|system| ("like", system.name().into())));
     all.extend(plan.cluster.implementation.other().map(|name| ("implementation", name.into())));
     all.extend(plan.cluster.implementation.guest_package().map(|package| ("package", package.into())));
     all.extend((plan.cluster.learners > 0).then(|| ("learners", plan.cluster.learners.to_string())));
@@ -33,11 +33,11 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
         ("heartbeat", raft.heartbeat.to_string()),
         ("election timeout", distribution(&Distribution::Uniform(least, most))),
         ("switches", switches(plan)),
-        ("call timeout", plan.cluster.call_timeout.to_string()),
+        ("call timeout", plan.cluster.rpc.timeout.to_string()),
         ("flush", flush(plan)),
         ("links", link(&plan.network.default)),
     ]);
-    all.extend(plan.cluster.breaker.as_ref().map(|it| ("breakers", breaker(it))));
+    all.extend(plan.cluster.rpc.breaker.as_ref().map(|it| ("breakers", breaker(it))));
     if let Some(every) = raft.snapshot_every {
         let chunk = raft.snapshot_chunk;
         all.push((
@@ -50,14 +50,14 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
         all.push(("flow", flow(&raft.flow)));
     }
     all.extend(clocks(plan));
-    all.extend(extras(plan));
+    all.extend(rare_settings(plan));
     if !plan.network.links.is_empty() {
         all.push(("other links", format!("{} directed links differ", plan.network.links.len())));
     }
     match &plan.clients {
         None => all.push(("clients", "none".into())),
         Some(load) => {
-            all.push(("clients", clients(load, plan.extras.only_requests)));
+            all.push(("clients", clients(load)));
             all.push(("client links", link(&plan.network.clients)));
         }
     }
@@ -75,25 +75,25 @@ fn switches(plan: &Plan) -> String {
         (raft.sticky, "sticky"),
         (raft.eager_votes, "eager votes"),
         (raft.announce_commits, "announced commits"),
-        (plan.extras.raft.wait_for_own_disk, "leaders wait for their disks"),
-        (plan.extras.raft.resend_lost_entries, "lost entries are resent"),
-        (plan.extras.transport == Transport::Tcp, "TCP"),
-        (plan.extras.transport == Transport::ProxiedTcp, "TCP through proxies"),
-        (plan.extras.serial_calls, "serial calls"),
-        (plan.extras.raft.unchecked_changes, "unchecked changes"),
-        (plan.extras.raft.leader_not_sticky, "leaders are not sticky"),
-        (plan.extras.raft.sticky_against_transfers, "sticky against transfers"),
-        (plan.extras.raft.pre_vote_ignores_logs, "pre-votes ignore logs"),
-        (plan.extras.raft.vote_ignores_logs, "votes ignore logs"),
-        (plan.extras.raft.only_voters_campaign, "only voters campaign"),
-        (plan.extras.raft.ignore_unknown_candidates, "unknown candidates are ignored"),
-        (plan.extras.raft.unchecked_transfers, "unchecked transfers"),
-        (plan.extras.forwards, "followers forward"),
-        (plan.extras.raft.keep_log_for_followers, "logs are kept for followers"),
-        (plan.extras.raft.compact_during_transfers, "logs are compacted during transfers"),
-        (plan.extras.refuse_when_down, "refused connections"),
-        (plan.extras.skip_role_checks, "no role checks"),
-        (plan.extras.discover_members, "clients discover members"),
+        (plan.cluster.raft.quirks.wait_for_own_disk, "leaders wait for their disks"),
+        (plan.cluster.raft.quirks.resend_lost_entries, "lost entries are resent"),
+        (plan.network.transport == Transport::Tcp, "TCP"),
+        (plan.network.transport == Transport::ProxiedTcp, "TCP through proxies"),
+        (plan.cluster.rpc.serial, "serial calls"),
+        (plan.cluster.raft.quirks.unchecked_changes, "unchecked changes"),
+        (plan.cluster.raft.quirks.leader_not_sticky, "leaders are not sticky"),
+        (plan.cluster.raft.quirks.sticky_against_transfers, "sticky against transfers"),
+        (plan.cluster.raft.quirks.pre_vote_ignores_logs, "pre-votes ignore logs"),
+        (plan.cluster.raft.quirks.vote_ignores_logs, "votes ignore logs"),
+        (plan.cluster.raft.quirks.only_voters_campaign, "only voters campaign"),
+        (plan.cluster.raft.quirks.ignore_unknown_candidates, "unknown candidates are ignored"),
+        (plan.cluster.raft.quirks.unchecked_transfers, "unchecked transfers"),
+        (plan.cluster.rpc.forward, "followers forward"),
+        (plan.cluster.raft.quirks.keep_log_for_followers, "logs are kept for followers"),
+        (plan.cluster.raft.quirks.compact_during_transfers, "logs are compacted during transfers"),
+        (plan.cluster.rpc.refuse_when_down, "refused connections"),
+        (plan.cluster.rpc.skip_role_checks, "no role checks"),
+        (plan.clients.as_ref().is_some_and(|clients| clients.discover_members), "clients discover members"),
     ];
     let mut on: Vec<&str> = all.into_iter().filter_map(|(on, name)| on.then_some(name)).collect();
     on.extend(match raft.reads.by {
@@ -106,12 +106,16 @@ fn switches(plan: &Plan) -> String {
     if on.is_empty() { "none".into() } else { on.join(", ") }
 }
 
-/// Variations of Raft, the nodes that differ, and a late start of the clients.
-fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
-    let (extras, raft) = (&plan.extras, &plan.extras.raft);
-    let groups: Vec<String> = extras.groups.iter().map(group).collect();
+/// The settings with a value that most scenarios leave out.
+fn rare_settings(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
+    let (cluster, raft, clients) = (&plan.cluster, &plan.cluster.raft.quirks, plan.clients.as_ref());
+    let groups: Vec<String> = plan.groups().iter().map(group).collect();
     let nodes: Vec<String> =
-        extras.nodes.iter().map(|(node, own)| format!("{node}: {}", overrides(own))).collect();
+        cluster.overrides.iter().map(|(node, own)| format!("{node}: {}", overrides(own))).collect();
+    let own_links = clients.map(|clients| clients.own_links).filter(|nodes| !nodes.is_empty());
+    let deletes = clients.map(|clients| clients.deletes).filter(|share| share.parts() > 0);
+    let leaves_busy = clients.is_some_and(|clients| clients.leave_busy);
+
     let all = [
         raft.candidate_timeout.map(|(least, most)| ("candidate timeout", format!("{least} to {most}"))),
         raft.quorum_timeout.map(|timeout| ("quorum timeout", timeout.to_string())),
@@ -122,22 +126,22 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         raft.max_learners.map(|most| ("learner limit", most.to_string())),
         raft.snapshot_bytes.map(|bytes| ("snapshot size", format!("{bytes} bytes"))),
         raft.max_snapshots_sent.map(|most| ("snapshot limit", format!("{most} for a follower"))),
-        extras
+        cluster
+            .rpc
             .reconnect_backoff
             .map(|(first, longest)| ("reconnect backoff", format!("{first} to {longest}"))),
-        extras.torn_when_full.then(|| ("full disks", "leave a torn write".to_string())),
-        extras.refuse_torn_tail.then(|| ("torn writes", "keep a node from starting".to_string())),
-        extras.send_queue.map(|most| ("send queue", most.to_string())),
-        (!extras.joiners.is_empty()).then(|| ("joiners", extras.joiners.to_string())),
+        cluster.disk.torn_when_full.then(|| ("full disks", "leave a torn write".to_string())),
+        cluster.disk.refuse_torn_tail.then(|| ("torn writes", "keep a node from starting".to_string())),
+        cluster.rpc.send_queue.map(|most| ("send queue", most.to_string())),
+        (!cluster.joiners.is_empty()).then(|| ("joiners", cluster.joiners.to_string())),
         (!groups.is_empty()).then(|| (CLIENT_GROUPS, groups.join("; "))),
-        (!extras.own_links.is_empty()).then(|| ("own links", format!("clients beside {}", extras.own_links))),
-        (extras.deletes.parts() > 0)
-            .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),
-        extras.leave_busy.then(|| ("busy leaders", "clients ask another node".to_string())),
+        own_links.map(|nodes| ("own links", format!("clients beside {nodes}"))),
+        deletes.map(|share| ("deletes", format!("{:.1} % of the puts", 100.0 * share.as_f64()))),
+        leaves_busy.then(|| ("busy leaders", "clients ask another node".to_string())),
         (!nodes.is_empty()).then(|| ("single nodes", nodes.join("; "))),
-        (!extras.requests.is_empty()).then(|| ("scripted requests", extras.requests.len().to_string())),
-        (extras.clients_start > Time::ZERO).then(|| ("clients start", extras.clients_start.to_string())),
-        extras.deadline.map(|deadline| ("deadline", deadline.to_string())),
+        (!plan.requests().is_empty()).then(|| ("scripted requests", plan.requests().len().to_string())),
+        (plan.clients_start() > Time::ZERO).then(|| ("clients start", plan.clients_start().to_string())),
+        plan.deadline().map(|deadline| ("deadline", deadline.to_string())),
     ];
     all.into_iter().flatten()
 }
@@ -211,8 +215,8 @@ fn cpu(cluster: &Cluster) -> Option<(&'static str, String)> {
         WhenFull::DropOldest => ", the oldest is dropped",
         WhenFull::Refuse => ", clients are turned away",
     };
-    text += if cluster.blocking { "; nothing is served during a flush" } else { "" };
-    (cluster.cpu.costs() || cluster.blocking).then_some(("hosts", text))
+    text += if cluster.disk.blocking { "; nothing is served during a flush" } else { "" };
+    (cluster.cpu.costs() || cluster.disk.blocking).then_some(("hosts", text))
 }
 
 /// The drift of clocks, and the drift that leases allow for.
@@ -283,7 +287,7 @@ pub(crate) fn distribution(distribution: &Distribution) -> String {
 }
 
 fn flush(plan: &Plan) -> String {
-    let Some(measured) = &plan.extras.measured_flushes else { return distribution(&plan.cluster.flush) };
+    let Some(measured) = &plan.cluster.disk.measured else { return distribution(&plan.cluster.disk.flush) };
     // All buckets are named, so that `squall diff` sees a change in any of them.
     let buckets = measured.histogram.buckets().iter().filter(|(_, count)| *count > 0);
     let buckets: Vec<String> = buckets.map(|(bound, count)| format!("{count} up to {bound}")).collect();
@@ -310,9 +314,9 @@ pub(crate) fn share(rate: Rate) -> String {
     format!("{} %", percent.trim_end_matches('0').trim_end_matches('.'))
 }
 
-fn clients(clients: &Clients, only_requests: bool) -> String {
+fn clients(clients: &Clients) -> String {
     let arrival = match clients.arrival {
-        _ if only_requests => "they begin only the scripted requests".into(),
+        _ if clients.only_requests => "they begin only the scripted requests".into(),
         Arrival::OpenLoop { mean } => format!("each begins an operation every {mean} on average"),
         Arrival::ClosedLoop { think: Duration::ZERO } => {
             "each begins an operation when its last has ended".into()

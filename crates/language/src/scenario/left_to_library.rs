@@ -4,13 +4,14 @@
 //! can't express. If the file stated them as off, it would no longer model that system with Squall's Raft.
 
 use super::described::{Entry, Group, Text};
-use super::schema::Raft;
+
 use super::understand;
 use squall_core::plan::{Implementation, Plan};
+use squall_core::replica::Options;
 
 /// The file of a plan's `scenario`, without deviations from its system that the implementation makes anyway.
 pub(super) fn file(mut scenario: Text, plan: &Plan) -> String {
-    let (system, implementation) = (plan.extras.system, plan.cluster.implementation);
+    let (system, implementation) = (plan.cluster.system, plan.cluster.implementation);
     if system.is_none() || implementation == Implementation::Squall {
         return scenario.file();
     }
@@ -18,7 +19,7 @@ pub(super) fn file(mut scenario: Text, plan: &Plan) -> String {
     // Settings depend on each other, so only reading shows whether one can go.
     let read = |text: &Text| Some(understand(&text.file(), Some(implementation), |_, _| ()).ok()?.0);
     let Some(meant) = read(&scenario) else { return scenario.file() };
-    for entry in Raft::ENTRIES {
+    for entry in Options::ENTRIES {
         if let Some(inherited) = entry.inherited(system)
             && let Some(shorter) = without_deviation(&scenario, entry, inherited)
             && read(&shorter).as_ref() == Some(&meant)

@@ -179,9 +179,9 @@ mod tests {
         |plan| plan.clients.as_mut().unwrap().timeout = Duration::from_secs(1),
         |plan| plan.clients.as_mut().unwrap().sessions = Some(Sessions { most: 1_000 }),
         |plan| plan.cluster.raft.election_timeout = (Duration::from_secs(1), Duration::from_secs(2)),
-        |plan| plan.extras.groups[0].nodes = None,
+        |plan| plan.groups_mut()[0].nodes = None,
         |plan| {
-            plan.extras.nodes.entry(NodeId(1)).or_default().flush =
+            plan.cluster.overrides.entry(NodeId(1)).or_default().flush =
                 Some(Distribution::Constant(Duration::from_millis(1)))
         },
         |plan| {

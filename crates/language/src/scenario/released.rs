@@ -15,8 +15,8 @@ pub(super) fn keep_verdict(plan: &mut Plan, text: &str) {
     let is_shrunk = origin.starts_with("// Shrunk from ") && origin.contains(" with seed ");
     let is_finding = is_shrunk || plan.found.as_ref().is_some_and(|found| is_lenient(&found.version));
 
-    plan.extras.allows_data_loss |= (is_resolved || is_finding) && plan.can_lose_data();
-    plan.extras.passes_untested = is_resolved;
+    plan.allows_data_loss |= (is_resolved || is_finding) && plan.can_lose_data();
+    plan.passes_untested = is_resolved;
 }
 
 /// Whether this is one of those releases. The package of another implementation may follow its number.
@@ -42,8 +42,8 @@ mod tests {
             r#"{head}(format: 1, name: "old", duration: "5s", cluster: (voters: 3),
                 faults: [(at: "1s", for: "1s", do: {fault}(All))], {fields})"#
         );
-        let extras = read(&text).expect("a scenario").0.extras;
-        (extras.allows_data_loss, extras.passes_untested)
+        let (plan, _) = read(&text).expect("a scenario");
+        (plan.allows_data_loss, plan.passes_untested)
     }
 
     #[test]

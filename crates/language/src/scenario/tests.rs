@@ -135,7 +135,7 @@ fn the_whole_vocabulary_reads_and_writes_back() {
     let (cost_per_frame, cost_per_kib) = (Duration::from_micros(20), Duration::from_micros(1));
     let (when_full, lanes) = (WhenFull::Refuse, Lanes::Two);
     assert_eq!(plan.cluster.cpu, Cpu { cost_per_frame, cost_per_kib, when_full, lanes, ..Cpu::FREE });
-    assert!(plan.cluster.blocking);
+    assert!(plan.cluster.disk.blocking);
     let seconds = |n| Duration::from_secs(n);
     let every = Distribution::Exponential { min: seconds(0), mean: seconds(10), max: seconds(200) };
     assert_eq!(plan.storms[0].every, every);
@@ -159,7 +159,7 @@ fn what_is_left_out_is_as_documented() {
     assert_eq!((plan.seed, plan.about.as_str(), plan.faults.len()), (0, "", 0));
     assert_eq!(plan.cluster.raft.heartbeat, Duration::from_millis(50));
     assert_eq!(plan.cluster.raft.election_timeout, (Duration::from_millis(150), Duration::from_millis(300)));
-    assert_eq!(plan.cluster.call_timeout, Duration::from_millis(150));
+    assert_eq!(plan.cluster.rpc.timeout, Duration::from_millis(150));
     let usual = Distribution::Uniform(Duration::from_millis(1), Duration::from_millis(5));
     assert_eq!(
         plan.network.default,

@@ -120,7 +120,7 @@ impl Entry {
             Text::Plain(text) => text == "None" || text == self.rules.off,
             Text::Brackets { items, .. } => items.is_empty() && !self.rules.off.is_empty(),
         };
-        if !says_nothing || self.inherited(names.plan.extras.system).is_some() {
+        if !says_nothing || self.inherited(names.plan.cluster.system).is_some() {
             written.push((self.name, value));
         }
     }

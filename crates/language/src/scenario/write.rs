@@ -3,13 +3,13 @@
 
 use super::described::{Names, Shape};
 use super::schema::{
-    Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Disk, Ending, Fault, Integrity, Link, Network,
-    Node, NodeOrSite, Premise, Raft, Rpc, Scenario, Storm, Strict, Targets, per_second,
+    Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Ending, Fault, Integrity, Link, Network, Node,
+    NodeOrSite, Scenario, Storm, Targets, per_second,
 };
 use super::validate::{overlapping, refused};
 use super::vocabulary::Language;
 use super::{left_to_library, meaning_of};
-use squall_core::plan::{self, Cpu, Extras, Plan};
+use squall_core::plan::{self, Cpu, Plan};
 use std::num::NonZeroU64;
 
 /// Writes a plan as a scenario that reads back as exactly this plan, except that each operation which is
@@ -45,9 +45,7 @@ pub fn write_with_sites(plan: &Plan, original: &Plan, text: &str) -> String {
         }
         (scenario.network.sites, scenario.network.between) = (source.network.sites, source.network.between);
         match scenario.clients.as_mut().zip(source.clients) {
-            Some((clients, source)) if plan.extras.groups == original.extras.groups => {
-                clients.groups = source.groups
-            }
+            Some((clients, source)) if plan.groups() == original.groups() => clients.groups = source.groups,
             _ => scenario.network.sites.iter_mut().for_each(|site| site.clients = 0),
         }
     }
@@ -65,14 +63,14 @@ fn scenario(plan: &Plan) -> Scenario {
         refused: fault.refused || refused[place],
         r#do: fault.action.clone(),
     };
-    let trigger = |place| plan.extras.storm_triggers.get(&place);
-    let storm = |(place, storm): (u32, &plan::Storm)| Storm {
+
+    let storm = |storm: &plan::Storm| Storm {
         during: Some(storm.during),
-        on: trigger(place).map(|it| it.event),
-        node: trigger(place).and_then(|it| it.node),
-        r#while: trigger(place).and_then(|it| it.state),
-        after: trigger(place).map(|it| it.after),
-        every: Some(storm.every).filter(|_| trigger(place).is_none_or(|it| !it.per_node)),
+        on: storm.trigger.map(|it| it.event),
+        node: storm.trigger.and_then(|it| it.node),
+        r#while: storm.trigger.and_then(|it| it.state),
+        after: storm.trigger.map(|it| it.after),
+        every: Some(storm.every).filter(|_| storm.trigger.is_none_or(|it| !it.per_node)),
         r#for: Some(storm.length),
         r#do: storm.action.clone(),
     };
@@ -83,32 +81,23 @@ fn scenario(plan: &Plan) -> Scenario {
         seed: plan.seed,
         duration: plan.duration,
         events: plan.events,
-        cluster: cluster(&plan.cluster, &plan.extras),
-        network: network(&plan.network, plan.extras.transport),
-        clients: plan.clients.as_ref().map(|it| clients(it, &plan.extras)),
+        cluster: cluster(&plan.cluster),
+        network: network(&plan.network),
+        clients: plan.clients.as_ref().map(clients),
         names: Targets(plan.names.iter().map(|it| (it.name.clone(), it.target)).collect()),
         faults: plan.faults.iter().enumerate().map(fault).collect(),
-        storm: (0..).zip(&plan.storms).map(storm).collect(),
+        storm: plan.storms.iter().map(storm).collect(),
         settle: plan.settle,
-        assume: plan.extras.premises.iter().map(premise).collect(),
+        assume: plan.premises.clone(),
         expect: plan.expectations.clone(),
-        allow_data_loss: plan.extras.allows_data_loss,
-        demand: plan.extras.demand.clone(),
-        strict: Strict {
-            steps: plan.extras.strict.steps,
-            options: plan.extras.strict.options,
-            defences: plan.extras.strict.defences,
-            safety: plan.extras.strict.safety,
-        },
+        allow_data_loss: plan.allows_data_loss,
+        demand: plan.demand.clone(),
+        strict: plan.strict,
         found: plan.found.clone(),
     }
 }
 
-const fn premise(&plan::Premise { nodes, state, during, .. }: &plan::Premise) -> Premise {
-    Premise { nodes, state, during }
-}
-
-fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
+fn cluster(cluster: &plan::Cluster) -> Cluster {
     let (integrity, secret) = match &cluster.integrity {
         plan::Integrity::Unchecked => (Integrity::Unchecked, None),
         plan::Integrity::Crc32c => (Integrity::Crc32c, None),
@@ -118,42 +107,26 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         voters: cluster.voters,
         learners: cluster.learners,
         spares: cluster.spares,
-        joiners: Some(extras.joiners).filter(|nodes| !nodes.is_empty()),
-        like: extras.system,
-        written_as: extras.written_as.clone(),
+        joiners: Some(cluster.joiners).filter(|nodes| !nodes.is_empty()),
+        like: cluster.system,
+        written_as: cluster.written_as.clone(),
         implementation: cluster.implementation,
         first_leader: cluster.first_leader,
         priorities: cluster.priorities.clone(),
         logs: cluster.logs.clone(),
-        raft: Raft { options: cluster.raft.clone(), variations: extras.raft },
-        nodes: extras.nodes.iter().map(|(node, own)| Node::new(*node, own)).collect(),
+        raft: cluster.raft.clone(),
+        nodes: cluster.overrides.iter().map(|(node, own)| Node::new(*node, own)).collect(),
         clock: Some(Clock { drift: cluster.drifts_ppm.clone() }).filter(|clock| !clock.drift.is_empty()),
         host: Some(cluster.cpu).filter(|cpu| *cpu != Cpu::FREE),
-        disk: Disk {
-            flush: cluster.flush,
-            measured: extras.measured_flushes.clone(),
-            torn: cluster.torn,
-            torn_when_full: extras.torn_when_full,
-            refuse_torn_tail: extras.refuse_torn_tail,
-            blocking: cluster.blocking,
-        },
-        rpc: Rpc {
-            timeout: cluster.call_timeout,
-            breaker: cluster.breaker,
-            serial: extras.serial_calls,
-            forward: extras.forwards,
-            send_queue: extras.send_queue,
-            refuse_when_down: extras.refuse_when_down,
-            reconnect_backoff: extras.reconnect_backoff,
-            skip_role_checks: extras.skip_role_checks,
-        },
+        disk: cluster.disk.clone(),
+        rpc: cluster.rpc,
         integrity,
         secret,
         bug: cluster.raft.bug,
     }
 }
 
-fn network(network: &plan::Network, transport: plan::Transport) -> Network {
+fn network(network: &plan::Network) -> Network {
     let link = |link: &plan::Link| Link {
         latency: Some(link.latency),
         loss: Some(link.loss),
@@ -169,7 +142,7 @@ fn network(network: &plan::Network, transport: plan::Transport) -> Network {
     let links = network.links.iter().map(directed).collect();
     // Sites are in the links, the groups of clients and the names.
     Network {
-        transport,
+        transport: network.transport,
         default: link(&network.default),
         sites: Vec::new(),
         between: Vec::new(),
@@ -178,26 +151,26 @@ fn network(network: &plan::Network, transport: plan::Transport) -> Network {
     }
 }
 
-fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
+fn clients(clients: &plan::Clients) -> Clients {
     Clients {
         count: clients.count,
-        start: extras.clients_start,
-        groups: extras.groups.clone(),
-        own_links: Some(extras.own_links).filter(|nodes| !nodes.is_empty()),
-        requests: extras.requests.iter().map(Into::into).collect(),
+        start: clients.start,
+        groups: clients.groups.clone(),
+        own_links: Some(clients.own_links).filter(|nodes| !nodes.is_empty()),
+        requests: clients.requests.iter().map(Into::into).collect(),
         arrival: match clients.arrival {
-            _ if extras.only_requests => Arrival::Scripted,
+            _ if clients.only_requests => Arrival::Scripted,
             plan::Arrival::OpenLoop { mean } => Arrival::OpenLoop { rate: per_second(clients.count, mean) },
             plan::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
         },
         mix: clients.mix,
-        deletes: extras.deletes,
-        leave_busy: extras.leave_busy,
-        discover_members: extras.discover_members,
+        deletes: clients.deletes,
+        leave_busy: clients.leave_busy,
+        discover_members: clients.discover_members,
         keys: clients.keys,
         value_bytes: clients.value_bytes,
         timeout: clients.timeout,
-        deadline: extras.deadline,
+        deadline: clients.deadline,
         backoff: clients.backoff,
         retry_after: clients.retry_after,
         sessions: clients.sessions.is_some(),

@@ -3,8 +3,8 @@
 use serde::Deserialize;
 use squall_core::ids::NodeId;
 use squall_core::plan::{
-    Action, Breaker, Corruption, Edge, End, Fault, Integrity, Lanes, Milestone, Plan, Request, Shape, Start,
-    Target, Tuning,
+    Action, Breaker, Clients, Corruption, Edge, End, Fault, Integrity, Lanes, Milestone, Plan, Request,
+    Shape, Start, Target, Tuning,
 };
 use squall_core::replica::{Bug, ReadBy};
 use squall_core::rng::{Distribution, Rate};
@@ -143,7 +143,7 @@ impl Edit {
             return Err("the run is over at this moment\nhelp: go back in time first".into());
         }
         // These were about another run.
-        (plan.expectations, plan.extras.premises, plan.found) = (Vec::new(), Vec::new(), None);
+        (plan.expectations, plan.premises, plan.found) = (Vec::new(), Vec::new(), None);
         let (at, nodes) = (Time::from_nanos(self.at), plan.cluster.nodes());
         let id = |node: u8| match (1..=nodes).contains(&node.into()) {
             true => Ok(NodeId(node.into())),
@@ -178,7 +178,7 @@ impl Edit {
             },
             Change::Flood { node } => return target(node).map(|target| flood(plan, at, target)),
             Change::Breaker { on } => {
-                plan.cluster.breaker = on.then(|| quick_breaker(plan));
+                plan.cluster.rpc.breaker = on.then(|| quick_breaker(plan));
                 return Ok(());
             }
             Change::Priority { on } => {
@@ -236,7 +236,7 @@ fn flood(plan: &mut Plan, at: Time, target: Target) {
 
 /// A circuit breaker that opens after two failed calls in a row, so that one can watch it do so.
 fn quick_breaker(plan: &Plan) -> Breaker {
-    Breaker { window: 2, open_at: Rate::ONE, cool_down: plan.cluster.call_timeout, probes: 1 }
+    Breaker { window: 2, open_at: Rate::ONE, cool_down: plan.cluster.rpc.timeout, probes: 1 }
 }
 
 fn end(plan: &mut Plan, place: usize, at: Time) -> Result<(), String> {
@@ -259,7 +259,7 @@ fn add_spare(plan: &mut Plan) -> NodeId {
 fn switch_pre_vote(plan: &Plan, is_on: bool) -> Action {
     let mut options = plan.cluster.raft.clone();
     options.pre_vote = is_on;
-    let raft = Box::new(Tuning { names: vec!["pre_vote"], options, variations: plan.extras.raft });
+    let raft = Box::new(Tuning { names: vec!["pre_vote"], options });
     Action::Configure { target: Target::All, raft }
 }
 
@@ -279,11 +279,10 @@ fn burst(plan: &mut Plan, at: Time, node: NodeId) {
 }
 
 fn request(plan: &mut Plan, request: Request) {
-    if plan.clients.is_none() {
-        plan.clients = scenario::read(WITH_CLIENT).expect("a valid scenario").0.clients;
-        plan.extras.only_requests = true;
-    }
-    let requests = &mut plan.extras.requests;
+    let Clients { requests, .. } = plan.clients.get_or_insert_with(|| {
+        let (template, _) = scenario::read(WITH_CLIENT).expect("a valid scenario");
+        Clients { only_requests: true, ..template.clients.expect("that scenario has a client") }
+    });
     requests.insert(requests.partition_point(|other| other.at <= request.at), request);
 }
 
@@ -312,7 +311,9 @@ fn forget_fault(plan: &mut Plan, place: usize) -> Result<(), String> {
 }
 
 fn forget_request(plan: &mut Plan, place: usize) -> Result<(), String> {
-    plan.extras.requests.get(place).ok_or("there is no such request")?;
-    plan.extras.requests.remove(place);
+    plan.requests().get(place).ok_or("there is no such request")?;
+    plan.change_clients(|clients| {
+        clients.requests.remove(place);
+    });
     Ok(())
 }

@@ -218,7 +218,7 @@ impl Engine {
             bugs: bugs.map(|bug| format!("{bug:?}")).collect(),
             bug_meanings: bug_meanings(),
             cures: BTreeMap::from([
-                ("breaker", plan.cluster.breaker.is_some()),
+                ("breaker", plan.cluster.rpc.breaker.is_some()),
                 ("priority", plan.cluster.cpu.lanes == Lanes::Two),
                 ("checksums", plan.cluster.integrity != Integrity::Unchecked),
                 ("read_index", plan.cluster.raft.reads.by == ReadBy::Index),
@@ -226,7 +226,7 @@ impl Engine {
             ]),
             has_costs: plan.cluster.cpu.cost_per_frame.nanos() > 0,
             has_retries: plan.clients.as_ref().is_some_and(|clients| clients.retry_after.is_some()),
-            requests: plan.extras.requests.iter().map(|it| (it.at.nanos(), it.node.0, it.reads)).collect(),
+            requests: plan.requests().iter().map(|it| (it.at.nanos(), it.node.0, it.reads)).collect(),
             impossible: self.impossible(&plan),
             lessons: lessons.iter().map(|it| it.title).collect(),
             lesson,

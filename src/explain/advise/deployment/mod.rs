@@ -180,8 +180,8 @@ impl Deployment {
             variants: variants.clone(),
             adds_pre_vote,
             lacks_pre_vote: !has_pre_vote(&plan),
-            predates_pre_vote: spelling::predate_pre_vote(&plan.extras.written_as),
-            has_own_image: spelling::name_own_image(&plan.extras.written_as),
+            predates_pre_vote: spelling::predate_pre_vote(&plan.cluster.written_as),
+            has_own_image: spelling::name_own_image(&plan.cluster.written_as),
             timers_differ: deployable::timers_differ(&plan),
             choices,
         };

@@ -47,7 +47,7 @@ pub fn grid(plan: &Plan) -> Vec<Setting> {
 /// thesis's 10 and 20 ms.
 fn minimum_timeouts(plan: &Plan) -> Vec<u64> {
     // Each step of an election takes a message and a flush, so their time is the natural unit.
-    let unit = one_way(plan).saturating_add(typical(&plan.cluster.flush)).nanos().max(FINEST);
+    let unit = one_way(plan).saturating_add(typical(&plan.cluster.disk.flush)).nanos().max(FINEST);
     let mut timeouts = Vec::new();
     for halves in LEAST_IN_HALVES {
         timeouts.push(round(unit.saturating_mul(halves) / 2));

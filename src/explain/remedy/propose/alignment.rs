@@ -35,8 +35,8 @@ const ASPECTS: [Aspect; 4] = [
 pub(super) fn propose(plan: &Plan, proposals: &mut Proposals<'_>) {
     for Aspect { name, burden, clear } in ASPECTS {
         let mut aligned = plan.clone();
-        aligned.extras.nodes.values_mut().for_each(clear);
-        aligned.extras.nodes.retain(|_, own| *own != Overrides::default());
+        aligned.cluster.overrides.values_mut().for_each(clear);
+        aligned.cluster.overrides.retain(|_, own| *own != Overrides::default());
 
         let differing = plan.machines().filter(|machine| *machine != aligned.machine(machine.id));
         let nodes: NodeSet = differing.map(|machine| machine.id).collect();

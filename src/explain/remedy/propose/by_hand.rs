@@ -15,7 +15,7 @@ use super::{members, planned_work};
 use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::rollout::deployable::uses_hashicorp_raft;
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Action, ClientGroup, End, Fault, GroupName, Plan, Target};
+use squall_core::plan::{Action, ClientGroup, Clients, End, Fault, GroupName, Plan, Target};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, FaultSource, Setting};
 use squall_judges::report::ExtendedReport;
@@ -74,7 +74,7 @@ const fn belongs_to_machine(culprit: Culprit) -> bool {
 fn hand_over(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     // In hashicorp/raft the loop that would hand over is the one that waits for the disk (`leaderLoop`).
     let has_hung_disk = case.suspect.fault.is_some_and(|fault| fault.action == ActionKind::DiskStall);
-    if has_hung_disk && case.plan.extras.system.is_some_and(uses_hashicorp_raft) {
+    if has_hung_disk && case.plan.cluster.system.is_some_and(uses_hashicorp_raft) {
         return;
     }
 
@@ -112,7 +112,7 @@ fn time_to_hand_over(case: &Case<'_>) -> Option<Time> {
 /// Proposes to keep clients from the suspect. Where any node takes requests, a sick one holds up its own
 /// clients although the cluster works. A plan's endpoints are fixed, so this holds for the whole run.
 fn drain(case: &Case<'_>, proposals: &mut Proposals<'_>) {
-    let Some(clients) = case.plan.clients.as_ref().filter(|_| case.plan.extras.forwards) else { return };
+    let Some(clients) = case.plan.clients.as_ref().filter(|_| case.plan.cluster.rpc.forward) else { return };
     let is_down = case.suspect.fault.is_some_and(|fault| fault.action.takes_down());
     if is_down || !case.is_worth_stopping(case.reaction_time()) {
         return;
@@ -133,7 +133,7 @@ fn drain(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     };
     proposals.add(case.kind(Step::Drain), format!("clients kept away from {node}"), cost, |plan| {
         // Only groups have endpoints, so the clients outside of any become one.
-        let groups = &mut plan.extras.groups;
+        let Some(Clients { groups, .. }) = &mut plan.clients else { return };
         let count = clients.count.saturating_sub(groups.iter().map(|group| group.count).sum());
         if count > 0 {
             let name = GroupName::new("redirected");

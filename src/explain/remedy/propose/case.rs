@@ -118,7 +118,7 @@ impl Case<'_> {
         for node in self.members_at(at).voters.iter() {
             let is_other = node != self.suspect.node && Some(node) != leader_at(self.report, at);
             let is_healthy = !self.is_blamed_at(node, at) && !self.lags_at(node, at);
-            if is_other && is_healthy && !self.plan.extras.is_witness(node) {
+            if is_other && is_healthy && !self.plan.cluster.is_witness(node) {
                 fit.push(node);
             }
         }

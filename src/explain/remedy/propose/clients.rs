@@ -37,22 +37,21 @@ fn add_endpoints(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
     if endpoints_are_blamed {
         let name = "followers that forward requests";
         let cost = Cost::new(Burden::Slight, "one more hop for requests");
-        proposals.add(Kind::Setting, name, cost, |plan| plan.extras.forwards = true);
+        proposals.add(Kind::Setting, name, cost, |plan| plan.cluster.rpc.forward = true);
     }
 
-    for (place, group) in plan.extras.groups.iter().enumerate() {
+    for (place, group) in plan.groups().iter().enumerate() {
         // A group without a list of nodes asks all of them already.
         let Some(endpoints) = group.nodes else { continue };
 
         let has_failed_client = plan
-            .extras
             .grouped_clients()
             .any(|(client, its_group)| its_group.name == group.name && suspects.clients.contains(&client));
         let asks_blamed_node = suspects.nodes.iter().any(|suspect| endpoints.contains(suspect.node));
         if endpoints_are_blamed || has_failed_client || asks_blamed_node {
             let name = format!("all nodes as endpoints of the group {}", group.name.as_str());
             let cost = Cost::new(Burden::Slight, "its clients have to reach every node");
-            proposals.add(Kind::Setting, name, cost, |plan| plan.extras.groups[place].nodes = None);
+            proposals.add(Kind::Setting, name, cost, |plan| plan.groups_mut()[place].nodes = None);
         }
     }
 }

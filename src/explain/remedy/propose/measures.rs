@@ -283,7 +283,7 @@ fn without_costs(remedies: Vec<Remedy>) -> Vec<Measure> {
 /// Gathers the proposals of all kinds.
 fn propose_all<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<'_>) -> Proposals<'a> {
     // Any other change would only hide that votes are unsafe, as pre-vote does for a follower that returns.
-    if plan.extras.raft.vote_ignores_logs && report.verdict == RunVerdict::Safety {
+    if plan.cluster.raft.quirks.vote_ignores_logs && report.verdict == RunVerdict::Safety {
         let mut proposals = Proposals::new(plan);
         safeguards::propose(report, &mut proposals);
         return proposals;

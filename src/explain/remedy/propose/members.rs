@@ -131,7 +131,7 @@ fn replace(case: &Case<'_>, at: Time, proposals: &mut Proposals<'_>) {
         *plan = with_spare;
 
         // These systems count a new member as a voter that is down, so the old one has to go first.
-        if matches!(plan.extras.system, Some(System::Etcd | System::Pd)) {
+        if matches!(plan.cluster.system, Some(System::Etcd | System::Pd)) {
             kill_and_change_members(plan, case.suspect, at, Action::Remove(Target::Node(old)));
             plan.faults.push(action_at(at + REACTION, Action::AddVoter(Target::Node(new))));
         } else {

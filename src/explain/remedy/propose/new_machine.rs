@@ -12,7 +12,7 @@ use squall_core::trace::{ActionKind, FaultSource, Hindered, Setting};
 /// Whether the suspect's trouble lies in its own machine, and does not end by itself.
 pub(super) fn is_called_for(plan: &Plan, suspect: &Suspect<'_>) -> bool {
     let Some(fault) = suspect.fault else {
-        let has_own_settings = plan.extras.nodes.contains_key(&suspect.node);
+        let has_own_settings = plan.cluster.overrides.contains_key(&suspect.node);
         return has_own_settings
             && matches!(suspect.culprit, Culprit::Setting(Setting::Flush | Setting::Inbox));
     };
@@ -57,7 +57,7 @@ pub(super) fn beside(original: &Plan, suspect: &Suspect<'_>) -> Option<(Plan, No
             plan.network.links.push((*from, twins.new, link.clone()));
         }
     }
-    for endpoints in plan.extras.groups.iter_mut().filter_map(|group| group.nodes.as_mut()) {
+    for endpoints in plan.groups_mut().iter_mut().filter_map(|group| group.nodes.as_mut()) {
         if endpoints.contains(twins.old) {
             endpoints.insert(twins.new);
         }

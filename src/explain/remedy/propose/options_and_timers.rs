@@ -66,9 +66,9 @@ pub(super) fn propose_options(plan: &Plan, proposals: &mut Proposals<'_>) {
 fn switched_off(plan: &Plan) -> Vec<Switch> {
     let mut switches = SWITCHES;
     let [pre_vote, ..] = &mut switches;
-    if spelling::predate_pre_vote(&plan.extras.written_as) {
+    if spelling::predate_pre_vote(&plan.cluster.written_as) {
         pre_vote.cost = "an upgrade to a release that has it";
-    } else if plan.extras.system == Some(System::Consul) {
+    } else if plan.cluster.system == Some(System::Consul) {
         pre_vote.cost = "one more round trip in each election; it needs Consul 1.20.2 or later";
     }
     switches.into_iter().filter(|switch| !switch.is_on_everywhere(plan)).collect()
@@ -138,7 +138,7 @@ fn describe_timers(plan: &Plan, setting: Setting) -> (String, Cost) {
     } else {
         (format!("{of_timeouts} and {of_heartbeat}"), Cost::of_timeouts(plan, least, most))
     };
-    (plan.extras.system.and_then(|system| deployable::name(plan, system, setting)).unwrap_or(name), cost)
+    (plan.cluster.system.and_then(|system| deployable::name(plan, system, setting)).unwrap_or(name), cost)
 }
 
 /// Proposes one remedy that switches all these options on.
@@ -160,7 +160,7 @@ fn propose_together(switches: &[Switch], proposals: &mut Proposals<'_>) {
 /// Proposes timers near the present ones. A cluster that imitates a real system gets only timers that the
 /// system accepts.
 pub(super) fn propose_timers(plan: &Plan, proposals: &mut Proposals<'_>) {
-    match plan.extras.system {
+    match plan.cluster.system {
         Some(system) => propose_timers_of_system(plan, system, proposals),
         None => {
             propose_timeouts(plan, proposals);
@@ -173,7 +173,7 @@ pub(super) fn propose_timers(plan: &Plan, proposals: &mut Proposals<'_>) {
 /// trade for a small gain, but they may be all that meets an expectation.
 pub(super) fn propose_risky_timers(plan: &Plan, proposals: &mut Proposals<'_>) {
     let present = Setting::of(plan);
-    let Some(system) = plan.extras.system else {
+    let Some(system) = plan.cluster.system else {
         let divided = |time: Duration| Duration::from_nanos((time.nanos() / SHORTER[1]).max(1));
         let [least, most, heartbeat] = [present.least, present.most, present.heartbeat].map(divided);
         return propose_setting(plan, Setting { least, most, heartbeat }, proposals);

@@ -59,7 +59,7 @@ fn relieve_inboxes(plan: &Plan, proposals: &mut Proposals<'_>) {
     proposals.add(Kind::Setting, "processors that are twice as fast", cost, |changed| {
         let half = |cost: Duration| Some(Duration::from_nanos(cost.nanos() / 2));
         for machine in plan.machines().filter(|machine| machine.cpu.costs()) {
-            let overrides = changed.extras.nodes.entry(machine.id).or_default();
+            let overrides = changed.cluster.overrides.entry(machine.id).or_default();
             overrides.cost_per_frame = half(machine.cpu.cost_per_frame);
             overrides.cost_per_kib = half(machine.cpu.cost_per_kib);
         }

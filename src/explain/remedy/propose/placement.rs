@@ -24,7 +24,7 @@ pub(super) fn propose(plan: &Plan, report: &ExtendedReport, proposals: &mut Prop
 /// nor vote for a member that lacks them.
 pub(crate) fn without_witnesses(plan: &Plan) -> Option<Remedy> {
     let witnesses: NodeSet =
-        plan.extras.nodes.keys().copied().filter(|node| plan.extras.is_witness(*node)).collect();
+        plan.cluster.overrides.keys().copied().filter(|node| plan.cluster.is_witness(*node)).collect();
     let name = match witnesses.len() {
         0 => return None,
         1 => format!("the witness {witnesses} made a full member"),
@@ -32,8 +32,8 @@ pub(crate) fn without_witnesses(plan: &Plan) -> Option<Remedy> {
     };
 
     let mut plan = plan.clone();
-    plan.extras.nodes.values_mut().for_each(|overrides| overrides.witness = false);
-    plan.extras.nodes.retain(|_, overrides| *overrides != Default::default());
+    plan.cluster.overrides.values_mut().for_each(|overrides| overrides.witness = false);
+    plan.cluster.overrides.retain(|_, overrides| *overrides != Default::default());
     let cost = Cost::new(Burden::Hardware, format!("{witnesses} must store all data, and may lead"));
     Some(Remedy { cost, ..Remedy::new(Measure { name, plan }) })
 }
@@ -46,7 +46,7 @@ fn move_leader(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'
 
     // The first leader has had its turn, and whatever deposed it may last.
     let first = &report.leaderships[0];
-    let candidates = voters.iter().filter(|node| *node != first.leader && !plan.extras.is_witness(*node));
+    let candidates = voters.iter().filter(|node| *node != first.leader && !plan.cluster.is_witness(*node));
     let Some(best) = candidates.min_by_key(time).filter(|best| time(best) < time(&longest.leader)) else {
         return;
     };
@@ -77,7 +77,7 @@ fn prefer_near_leaders(plan: &Plan, proposals: &mut Proposals<'_>) {
     priorities.resize(plan.cluster.nodes() as usize, 0);
 
     // Squall knows of no such setting in the real systems.
-    if plan.extras.system.is_none() && priorities.iter().any(|priority| *priority > 0) {
+    if plan.cluster.system.is_none() && priorities.iter().any(|priority| *priority > 0) {
         let name = format!("the priorities {priorities:?}, which prefer near leaders");
         let cost = Cost::new(Burden::Slight, "an election may wait for a preferred node");
         proposals.add(Kind::Placement, name, cost, |plan| plan.cluster.priorities = priorities);
@@ -91,7 +91,7 @@ fn time_for_write(plan: &Plan, voters: NodeSet, leader: NodeId) -> Duration {
     to_voters.sort_shared();
 
     let to_quorum = to_voters.get(to_voters.len() / 2).copied().unwrap_or_default();
-    let to_clients = plan.extras.groups.iter().filter_map(|group| group.beside).map(round_trip).max();
+    let to_clients = plan.groups().iter().filter_map(|group| group.beside).map(round_trip).max();
     to_quorum.saturating_add(to_clients.unwrap_or_default())
 }
 

@@ -48,7 +48,7 @@ pub(super) fn propose(
         }
 
         let mut storms = (0..).map(FaultSource::Storm);
-        repaired.retain_storms(|_| {
+        repaired.storms.retain(|_| {
             let storm = storms.next();
             faults.iter().all(|fault| Some(fault.source) != storm)
         });

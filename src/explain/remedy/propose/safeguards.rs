@@ -18,7 +18,7 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
 
     let cost = Cost::new(Burden::Slight, LOG_CHECK.1);
     proposals.add(Kind::Setting, LOG_CHECK.0, cost, |plan| {
-        plan.extras.raft.vote_ignores_logs = false;
+        plan.cluster.raft.quirks.vote_ignores_logs = false;
     });
 
     let cost = Cost::new(Burden::Slight, "a round trip for reads");
@@ -27,7 +27,7 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
         if matches!(reads.by, ReadBy::Lease | ReadBy::Local) {
             reads.by = ReadBy::Index;
         }
-        plan.extras.groups.iter_mut().for_each(|group| group.local_reads = false);
+        plan.groups_mut().iter_mut().for_each(|group| group.local_reads = false);
     });
 
     let cost = Cost::new(Burden::Slight, "memory for each client");
@@ -40,7 +40,7 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
     // The real systems have no sessions.
     let cost = Cost::new(Burden::Risk, "an operation fails if its node stays silent");
     proposals.add(Kind::Removal, "clients that repeat no unanswered request", cost, |plan| {
-        let is_real = plan.extras.system.is_some();
+        let is_real = plan.cluster.system.is_some();
         if let Some(clients) = plan.clients.as_mut().filter(|clients| is_real && clients.sessions.is_none()) {
             clients.retry_after = None;
         }
@@ -48,7 +48,7 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
 
     let cost = Cost::new(Burden::Work, "nodes with another list have to join anew");
     proposals.add(Kind::Setting, "the same list of voters on all nodes", cost, |plan| {
-        plan.extras.nodes.values_mut().for_each(|own| own.voters = None);
+        plan.cluster.overrides.values_mut().for_each(|own| own.voters = None);
     });
 
     // A checksum stops damage, but only a key stops an attacker.

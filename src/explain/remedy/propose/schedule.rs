@@ -180,7 +180,7 @@ impl Work<'_> {
         let coming = &self.steps[index..];
         let turn = |node: &NodeId| coming.iter().take_while(|step| !step.fault.nodes.contains(*node)).count();
         let voters = members_at(self.plan, self.report, coming[0].from).voters;
-        voters.iter().filter(|node| !self.plan.extras.is_witness(*node)).max_by_key(turn)
+        voters.iter().filter(|node| !self.plan.cluster.is_witness(*node)).max_by_key(turn)
     }
 
     /// Each voter that is stopped for good leaves the cluster first, while there is a quorum to agree.

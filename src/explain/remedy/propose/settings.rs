@@ -58,8 +58,8 @@ fn unblock_disks(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
 
     let cost = Cost::new(Burden::Work, "a leader with a bad disk stays in office");
     proposals.add(Kind::Setting, "non-blocking disk writes", cost, |plan| {
-        plan.cluster.blocking = false;
-        for overrides in plan.extras.nodes.values_mut() {
+        plan.cluster.disk.blocking = false;
+        for overrides in plan.cluster.overrides.values_mut() {
             if let Some(blocking) = &mut overrides.blocking {
                 *blocking = false;
             }
@@ -80,8 +80,8 @@ fn speed_up_disks(
     // Slow disks can fail an expectation without any outage. And a node that is not blamed may lead next.
     if report.failed() {
         let longest_flush = |node: NodeId, stated: Distribution| {
-            let has_own = plan.extras.nodes.get(&node).is_some_and(|own| own.flush.is_some());
-            let measured = plan.extras.measured_flushes.as_ref().filter(|_| !has_own);
+            let has_own = plan.cluster.overrides.get(&node).is_some_and(|own| own.flush.is_some());
+            let measured = plan.cluster.disk.measured.as_ref().filter(|_| !has_own);
             measured.map_or(stated.max(), |measured| measured.histogram.max())
         };
         let limit = FAST_FLUSH.saturating_mul(TENFOLD.get().into());
@@ -95,7 +95,7 @@ fn speed_up_disks(
     let name = format!("disks that flush in {FAST_FLUSH} for {nodes}");
     proposals.add(Kind::Setting, name, Cost::new(Burden::Hardware, "faster disks"), |plan| {
         for node in nodes.iter() {
-            plan.extras.nodes.entry(node).or_default().flush = Some(Distribution::Constant(FAST_FLUSH));
+            plan.cluster.overrides.entry(node).or_default().flush = Some(Distribution::Constant(FAST_FLUSH));
         }
     });
 }
@@ -128,16 +128,16 @@ fn unblock_calls(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
     if may_matter(Setting::SerialCalls) {
         let name = "calls to all followers at once";
         let cost = Cost::new(Burden::Work, "more open calls");
-        proposals.add(Kind::Setting, name, cost, |plan| plan.extras.serial_calls = false);
+        proposals.add(Kind::Setting, name, cost, |plan| plan.cluster.rpc.serial = false);
     }
 
     if may_matter(Setting::SendQueue)
-        && let Some(length) = plan.extras.send_queue
+        && let Some(length) = plan.cluster.rpc.send_queue
     {
         let longer = length.saturating_mul(TENFOLD.get());
         let name = format!("send queues of {longer} calls");
         let cost = Cost::new(Burden::Work, "more memory");
-        proposals.add(Kind::Setting, name, cost, |plan| plan.extras.send_queue = Some(longer));
+        proposals.add(Kind::Setting, name, cost, |plan| plan.cluster.rpc.send_queue = Some(longer));
     }
 
     // The last two changes let a peer that is back be called again within one heartbeat.
@@ -145,8 +145,8 @@ fn unblock_calls(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
         let name = format!("reconnects after {heartbeat} at most");
         let cost = Cost::new(Burden::Slight, "more calls to peers that are down");
         proposals.add(Kind::Setting, name, cost, |plan| {
-            if let Some((first, longest)) = plan.extras.reconnect_backoff {
-                plan.extras.reconnect_backoff = Some((first.min(heartbeat), longest.min(heartbeat)));
+            if let Some((first, longest)) = plan.cluster.rpc.reconnect_backoff {
+                plan.cluster.rpc.reconnect_backoff = Some((first.min(heartbeat), longest.min(heartbeat)));
             }
         });
     }
@@ -156,7 +156,7 @@ fn unblock_calls(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
         let cost = Cost::new(Burden::Slight, "more calls to peers that don't answer");
         proposals.add(Kind::Setting, name, cost, |plan| {
             let of_clients = plan.clients.as_mut().and_then(|clients| clients.breaker.as_mut());
-            for breaker in [of_clients, plan.cluster.breaker.as_mut()].into_iter().flatten() {
+            for breaker in [of_clients, plan.cluster.rpc.breaker.as_mut()].into_iter().flatten() {
                 breaker.cool_down = breaker.cool_down.min(heartbeat);
             }
         });
@@ -166,7 +166,7 @@ fn unblock_calls(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
 /// Proposes circuit breakers where calls to one peer can use up what the other peers need: the bandwidth, or
 /// the places in a queue.
 fn add_breakers(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
-    let calls_queue_up = plan.extras.serial_calls || plan.extras.send_queue.is_some();
+    let calls_queue_up = plan.cluster.rpc.serial || plan.cluster.rpc.send_queue.is_some();
     let silent_peer_fills_queue = calls_queue_up && suspects.has_silent_peer();
     if !suspects.blames(Setting::Bandwidth) && !silent_peer_fills_queue {
         return;
@@ -176,7 +176,7 @@ fn add_breakers(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<
     let breaker = Breaker { window: 10, open_at: Rate::new(0.5).expect("a share"), cool_down, probes: 1 };
     let cost = Cost::new(Burden::Work, format!("a peer that is back waits up to {cool_down} for entries"));
     proposals.add(Kind::Setting, "circuit breakers between nodes", cost, |plan| {
-        plan.cluster.breaker.get_or_insert(breaker);
+        plan.cluster.rpc.breaker.get_or_insert(breaker);
     });
 }
 
@@ -205,20 +205,23 @@ fn speed_up_replication(
         let cost = Cost::new(Burden::Work, "logs ten times as long");
         proposals.add(Kind::Setting, name, cost, |plan| plan.cluster.raft.snapshot_every = Some(more_bytes));
     }
-    if lag_needed_snapshot && let Some(bytes) = plan.extras.raft.trailing_bytes {
+    if lag_needed_snapshot && let Some(bytes) = plan.cluster.raft.quirks.trailing_bytes {
         let more_bytes =
             bytes.max(raft.snapshot_every.map_or(0, NonZeroU32::get)).saturating_mul(TENFOLD.get());
         let name = format!("{more_bytes} bytes of the log kept behind each snapshot");
         let cost = Cost::new(Burden::Work, "longer logs");
-        proposals.add(Kind::Setting, name, cost, |plan| plan.extras.raft.trailing_bytes = Some(more_bytes));
+        proposals.add(Kind::Setting, name, cost, |plan| {
+            plan.cluster.raft.quirks.trailing_bytes = Some(more_bytes)
+        });
     }
 
     // A transfer that is given up too soon never ends.
-    if lag_needed_snapshot && let Some(timeout) = plan.extras.raft.snapshot_timeout {
+    if lag_needed_snapshot && let Some(timeout) = plan.cluster.raft.quirks.snapshot_timeout {
         let longer = timeout.saturating_mul(TENFOLD.get().into());
         let name = format!("a timeout of {longer} for sending a snapshot");
         let cost = Cost::new(Burden::Slight, "a transfer that hangs is noticed later");
-        proposals.add(Kind::Setting, name, cost, |plan| plan.extras.raft.snapshot_timeout = Some(longer));
+        proposals
+            .add(Kind::Setting, name, cost, |plan| plan.cluster.raft.quirks.snapshot_timeout = Some(longer));
     }
 }
 

@@ -72,7 +72,8 @@ impl Stage {
     /// The present settings of a plan.
     pub(crate) fn of(plan: &Plan, system: System) -> Self {
         let timers = Setting::of(plan);
-        let lease = usual_lease(system, timers).map(|usual| plan.extras.raft.max_lease.unwrap_or(usual));
+        let lease =
+            usual_lease(system, timers).map(|usual| plan.cluster.raft.quirks.max_lease.unwrap_or(usual));
         Self { timers, lease, pre_vote: has_pre_vote(plan) }
     }
 
@@ -80,7 +81,7 @@ impl Stage {
     pub(crate) fn put(self, plan: &Plan) -> Plan {
         let mut plan = with_timers(plan, self.timers);
         if self.lease.is_some() {
-            plan.extras.raft.max_lease = self.lease;
+            plan.cluster.raft.quirks.max_lease = self.lease;
         }
         if self.pre_vote { with_pre_vote(plan) } else { plan }
     }
@@ -107,7 +108,7 @@ impl Stage {
         if self.pre_vote && !old.pre_vote {
             values.extend(pre_vote_value(system));
         }
-        spelling::edits(system, &before.extras.written_as, &values)
+        spelling::edits(system, &before.cluster.written_as, &values)
     }
 }
 
@@ -119,7 +120,7 @@ pub(crate) fn edits(plan: &Plan, system: System, adds_pre_vote: bool) -> Vec<Edi
     if adds_pre_vote {
         values.extend(pre_vote_value(system));
     }
-    spelling::edits(system, &plan.extras.written_as, &values)
+    spelling::edits(system, &plan.cluster.written_as, &values)
 }
 
 /// The values of all settings that advice may change, as a plan has them. Pre-vote is there only if it is on.
@@ -138,7 +139,7 @@ pub(crate) fn name(plan: &Plan, system: System, timers: Setting) -> Option<Strin
     // The best name is the system's own setting, but only if that is a single line. Where the user's form
     // needs several lines, the system's usual form may not.
     let mut plan = with_timers(plan, timers);
-    plan.extras.written_as.retain(|pattern| !spelling::place_and_text(pattern).1.contains('\n'));
+    plan.cluster.written_as.retain(|pattern| !spelling::place_and_text(pattern).1.contains('\n'));
     match spelling::lines(&edits(&plan, system, false)).as_slice() {
         [line] => Some(line.clone()),
         _ => Some(format!("election timeouts from {} to {}", timers.least, timers.most)),
@@ -148,7 +149,7 @@ pub(crate) fn name(plan: &Plan, system: System, timers: Setting) -> Option<Strin
 /// These timers by the names of the system's settings, such as `raft_multiplier = 2`; `None` if the plan
 /// imitates no system that accepts them.
 pub(crate) fn in_terms_of_system(plan: &Plan, timers: Setting) -> Option<String> {
-    let values = needed_timer_values(plan, plan.extras.system?, timers);
+    let values = needed_timer_values(plan, plan.cluster.system?, timers);
     let settings: Vec<String> =
         values.iter().map(|(key, value)| format!("{} = {value}", key.last())).collect();
     (!settings.is_empty()).then(|| settings.join(", "))
@@ -163,7 +164,7 @@ fn needed_timer_values(plan: &Plan, system: System, timers: Setting) -> Values {
     let most_is_derived = timers.most == timers.least.saturating_mul(2);
     values.retain(|(key, _)| {
         let is_needed = *key == spelling::TIKV_MOST && !most_is_derived;
-        !key.overrules || is_needed || spelling::has(&plan.extras.written_as, *key)
+        !key.overrules || is_needed || spelling::has(&plan.cluster.written_as, *key)
     });
     values
 }
@@ -288,14 +289,14 @@ pub(crate) fn longest_lease(plan: &Plan, system: System) -> Duration {
     // A lease lasts for the leader's minimum election timeout, unless a setting shortens it.
     let timeouts = plan.machines().map(|machine| machine.raft.election_timeout.0);
     let timeout = timeouts.max().unwrap_or(Duration::ZERO);
-    let lease = plan.extras.raft.max_lease.map_or(timeout, |max_lease| max_lease.min(timeout));
+    let lease = plan.cluster.raft.quirks.max_lease.map_or(timeout, |max_lease| max_lease.min(timeout));
     if !uses_hashicorp_raft(system) {
         return lease;
     }
 
     // HashiCorp's leader answers only until it steps down, by default after half its timeout.
     let half_timeout = Duration::from_nanos(timeout.nanos() / 2);
-    lease.min(plan.extras.raft.quorum_timeout.unwrap_or(half_timeout))
+    lease.min(plan.cluster.raft.quirks.quorum_timeout.unwrap_or(half_timeout))
 }
 
 /// The setting that turns pre-vote on, with its value; `None` if the system has no such setting.
@@ -312,7 +313,7 @@ pub(crate) fn pre_vote_value(system: System) -> Option<(Key, String)> {
 
 /// Whether the user's release of a system has a setting for pre-vote.
 pub(crate) fn can_set_pre_vote(plan: &Plan, system: System) -> bool {
-    pre_vote_value(system).is_some() && !spelling::predate_pre_vote(&plan.extras.written_as)
+    pre_vote_value(system).is_some() && !spelling::predate_pre_vote(&plan.cluster.written_as)
 }
 
 /// Whether all nodes of a plan ask for pre-votes.
@@ -323,7 +324,7 @@ pub(crate) fn has_pre_vote(plan: &Plan) -> bool {
 /// The plan with pre-vote on all nodes.
 pub(crate) fn with_pre_vote(mut plan: Plan) -> Plan {
     plan.cluster.raft.pre_vote = true;
-    for overrides in plan.extras.nodes.values_mut() {
+    for overrides in plan.cluster.overrides.values_mut() {
         overrides.pre_vote = None;
     }
     plan
@@ -345,26 +346,26 @@ pub(crate) fn with_timers(plan: &Plan, timers: Setting) -> Plan {
 
     // A lease that the user has set for the old timers may not fit the new ones.
     if timers_change
-        && plan.extras.raft.max_lease.is_some()
-        && let Some(system) = plan.extras.system
+        && plan.cluster.raft.quirks.max_lease.is_some()
+        && let Some(system) = plan.cluster.system
         && let Some(lease) = usual_lease(system, timers)
     {
-        plan.extras.raft.max_lease = Some(lease);
+        plan.cluster.raft.quirks.max_lease = Some(lease);
     }
 
     // Single nodes lose their own timers. Entries that are empty then go, so that equal plans compare equal.
-    for overrides in plan.extras.nodes.values_mut() {
+    for overrides in plan.cluster.overrides.values_mut() {
         overrides.heartbeat = None;
         overrides.election_timeout = None;
     }
-    plan.extras.nodes.retain(|_, overrides| *overrides != Default::default());
+    plan.cluster.overrides.retain(|_, overrides| *overrides != Default::default());
     plan
 }
 
 /// Whether a change of a plan leaves alone what is built into the real system that it imitates: its threads,
 /// its transport and its protocol with clients. A plan that imitates no system may change in any way.
 pub(crate) fn keeps_design(before: &Plan, after: &Plan) -> bool {
-    if before.extras.system.is_none() {
+    if before.cluster.system.is_none() {
         return true;
     }
 
@@ -373,14 +374,14 @@ pub(crate) fn keeps_design(before: &Plan, after: &Plan) -> bool {
         && before.machines().zip(after.machines()).all(|(old, new)| old.blocking == new.blocking);
 
     let same_transport = before.cluster.raft.flow == after.cluster.raft.flow
-        && before.cluster.breaker == after.cluster.breaker
-        && before.extras.serial_calls == after.extras.serial_calls
-        && before.extras.send_queue == after.extras.send_queue
-        && before.extras.reconnect_backoff == after.extras.reconnect_backoff;
+        && before.cluster.rpc.breaker == after.cluster.rpc.breaker
+        && before.cluster.rpc.serial == after.cluster.rpc.serial
+        && before.cluster.rpc.send_queue == after.cluster.rpc.send_queue
+        && before.cluster.rpc.reconnect_backoff == after.cluster.rpc.reconnect_backoff;
 
     let sessions = |plan: &Plan| plan.clients.as_ref().map(|clients| clients.sessions);
     let same_protocol =
-        before.extras.forwards == after.extras.forwards && sessions(before) == sessions(after);
+        before.cluster.rpc.forward == after.cluster.rpc.forward && sessions(before) == sessions(after);
 
     same_threads && same_transport && same_protocol
 }

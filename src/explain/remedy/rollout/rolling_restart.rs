@@ -189,12 +189,12 @@ impl RollingRestart<'_> {
     fn under_load(&self) -> Plan {
         let mut plan = calm(self.before, Setting::of(self.before));
 
-        // That load replaces all of the scenario's own.
-        plan.clients = Some(self.reading_clients());
-        plan.extras.groups = Vec::new();
-        plan.extras.requests = Vec::new();
-        plan.extras.only_requests = false;
-        plan.extras.clients_start = Time::ZERO;
+        // That load replaces all of the scenario's own, but its clients keep their habits.
+        let mut clients = self.reading_clients();
+        if let Some(Clients { deletes, deadline, leave_busy, discover_members, .. }) = plan.clients {
+            clients = Clients { deletes, deadline, leave_busy, discover_members, ..clients };
+        }
+        plan.clients = Some(clients);
 
         // Only Squall's own Raft takes new settings in a run. Scripts rely on node 1 leading at first.
         plan.cluster.implementation = Implementation::Squall;
@@ -325,10 +325,10 @@ fn tuning(plan: &Plan) -> Box<Tuning> {
     let mut names = vec!["heartbeat", "election_timeout", "max_lease"];
 
     // If single members have their own setting for pre-vote, the advice leaves that alone.
-    if plan.extras.nodes.values().all(|overrides| overrides.pre_vote.is_none()) {
+    if plan.cluster.overrides.values().all(|overrides| overrides.pre_vote.is_none()) {
         names.push("pre_vote");
     }
-    Box::new(Tuning { names, options: plan.cluster.raft.clone(), variations: plan.extras.raft })
+    Box::new(Tuning { names, options: plan.cluster.raft.clone() })
 }
 
 #[cfg(test)]

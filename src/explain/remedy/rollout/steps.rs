@@ -54,7 +54,7 @@ impl Rollout {
     /// Finds the way from a plan's settings to those of its variant. Returns `Some(None)` if there is nothing
     /// to roll out, because no setting of a real system changes.
     pub(crate) fn of_change(plan: &Plan, variant: &Plan, runner: &Runner) -> Option<Option<Self>> {
-        let Some(system) = plan.extras.system else { return Some(None) };
+        let Some(system) = plan.cluster.system else { return Some(None) };
         let (start, goal) = (Stage::of(plan, system), Stage::of(variant, system));
 
         let makes_timers_equal = deployable::timers_differ(plan) && !deployable::timers_differ(variant);
@@ -72,13 +72,13 @@ impl Rollout {
     fn find(plan: &Plan, system: System, goal: Stage, first_seed: u64, runner: &Runner) -> Option<Self> {
         let seeds = first_seed..first_seed.saturating_add(SEEDS);
         let start = Stage::of(plan, system);
-        let tool = spelling::tool(&plan.extras.written_as);
+        let tool = spelling::tool(&plan.cluster.written_as);
         let mut rollout = Self {
             system,
             at_once: goal.edits_from(plan, system),
             apply: tool.map(|tool| tool.how_to_apply(system)),
             tool_restarts: tool.is_some_and(|tool| tool.restarts_servers),
-            has_own_image: spelling::name_own_image(&plan.extras.written_as),
+            has_own_image: spelling::name_own_image(&plan.cluster.written_as),
             steps: Vec::new(),
             edits: Vec::new(),
             objection: None,
@@ -87,7 +87,7 @@ impl Rollout {
 
         // The real system has its default lease even if the scenario names none.
         let mut before = plan.clone();
-        before.extras.raft.max_lease = start.lease;
+        before.cluster.raft.quirks.max_lease = start.lease;
 
         // One step is best, if it holds.
         let all_at_once = RollingRestart { system, before: &before, after: goal };

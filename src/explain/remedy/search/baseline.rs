@@ -68,8 +68,7 @@ impl Baseline {
     /// How much later the clients of this run could begin, and still be at work when its first fault comes.
     pub(super) fn time_before_trouble(&self) -> Duration {
         let first_fault = self.report.faults.iter().filter_map(|fault| fault.from_ns).min().unwrap_or(0);
-        let at_work =
-            self.plan.extras.clients_start.nanos().saturating_add(self.time_to_find_leader().nanos());
+        let at_work = self.plan.clients_start().nanos().saturating_add(self.time_to_find_leader().nanos());
         Duration::from_nanos(first_fault.saturating_sub(at_work))
     }
 
@@ -136,7 +135,7 @@ impl Baseline {
     fn trial_of(&self, variant: &Plan, most_events: Option<NonZeroU64>) -> Option<Trial> {
         let mut variant = with_load(Plan { seed: self.plan.seed, ..variant.clone() }, self.thinning);
         if let Some(cut) = self.cut_to {
-            variant.extras.clients_start += cut.idle;
+            variant.change_clients(|clients| clients.start += cut.idle);
             variant.duration = cut.length;
 
             // Expectations are about the whole run.

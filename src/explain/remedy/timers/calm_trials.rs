@@ -46,7 +46,7 @@ pub fn horizon(plan: &Plan, settings: &[Setting]) -> Duration {
 
 /// The greatest usual latency of a message plus that of a flush.
 fn slowest_step(plan: &Plan) -> Duration {
-    plan.network.default.latency.max().saturating_add(plan.cluster.flush.max())
+    plan.network.default.latency.max().saturating_add(plan.cluster.disk.flush.max())
 }
 
 /// A trial of the time without a leader: the first leader crashes at a random point of its heartbeat, after

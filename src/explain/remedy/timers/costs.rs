@@ -100,7 +100,7 @@ fn with_late_load(mut plan: Plan) -> Plan {
 
     let warm_up = think.saturating_mul(OPERATIONS_BEFORE_FAULT);
     let start = Time::from_nanos(Setting::of(&plan).most.nanos().saturating_sub(warm_up.nanos()));
-    plan.extras.clients_start = plan.extras.clients_start.max(start);
+    plan.change_clients(|clients| clients.start = clients.start.max(start));
     plan
 }
 
@@ -144,7 +144,7 @@ mod tests {
             let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
             let whole = lightly_loaded(&plan);
             let late = with_late_load(whole.clone());
-            assert!(late.extras.clients_start > Time::ZERO);
+            assert!(late.clients_start() > Time::ZERO);
 
             let runner = Runner::new(1, false);
             let setting = Setting::of(&plan);

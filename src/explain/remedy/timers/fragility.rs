@@ -15,7 +15,7 @@ use crate::experiment::Runner;
 use squall_core::plan::{Action, Arrival, Cell, Clients, End, MeasuredFlushes, Plan, Target};
 use squall_core::rng::Histogram;
 use squall_core::statistics::Interval;
-use squall_core::time::{Duration, Time};
+use squall_core::time::Duration;
 use std::ops::Range;
 
 /// The bands reach from the minimum election timeout divided by this, to that timeout multiplied by it.
@@ -202,17 +202,23 @@ fn with_writes_and_no_slow_flushes(plan: &Plan) -> Plan {
     let (template, _) = squall_language::scenario::read(WRITER).expect("a valid scenario");
     let writer = template.clients.expect("that scenario has a client");
     let arrival = Arrival::OpenLoop { mean: between_writes(&plan) };
-    plan.clients = Some(Clients { arrival, timeout, ..writer });
-    plan.extras.groups = Vec::new();
-    plan.extras.clients_start = Time::ZERO;
+    let mut writer = Clients { arrival, timeout, ..writer };
+    if let Some(Clients {
+        deletes, deadline, leave_busy, discover_members, only_requests, requests, ..
+    }) = plan.clients
+    {
+        writer =
+            Clients { deletes, deadline, leave_busy, discover_members, only_requests, requests, ..writer };
+    }
+    plan.clients = Some(writer);
 
     // The trial's own slow flush has to be the only one. Keep the measured flushes below the first band.
-    if let Some(flushes) = plan.extras.measured_flushes.take() {
+    if let Some(flushes) = plan.cluster.disk.measured.take() {
         let first_band = timeout.as_secs_f64() / RANGE;
         let mut buckets = flushes.histogram.buckets().to_vec();
         buckets.retain(|(upper_bound, _)| upper_bound.as_secs_f64() <= first_band);
-        plan.extras.measured_flushes =
-            Histogram::new(buckets).map(|short| MeasuredFlushes::new(flushes.over, short));
+        plan.cluster.disk.measured =
+            Histogram::new(buckets).map(|histogram| MeasuredFlushes { over: flushes.over, histogram });
     }
     plan
 }
@@ -221,6 +227,7 @@ fn with_writes_and_no_slow_flushes(plan: &Plan) -> Plan {
 mod tests {
     use super::*;
     use squall_core::plan::Start;
+    use squall_core::time::Time;
 
     /// A leader that is deposed by exactly the stalls of over a second.
     fn sharp() -> Fragility {

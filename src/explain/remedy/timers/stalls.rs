@@ -42,8 +42,8 @@ impl<'a> Stalls<'a> {
         }
 
         // Flushes tell nothing about a leader that does not wait for them.
-        match &plan.extras.measured_flushes {
-            Some(flushes) if plan.cluster.blocking => Self::Measured(flushes),
+        match &plan.cluster.disk.measured {
+            Some(flushes) if plan.cluster.disk.blocking => Self::Measured(flushes),
             _ => Self::Assumed(USUAL_STALLS),
         }
     }
@@ -104,8 +104,8 @@ impl<'a> Stalls<'a> {
 /// that checks its quorum may step down before any follower times out.
 pub(crate) fn deposing_pause(plan: &Plan, least: Duration) -> Duration {
     let lease =
-        plan.extras.system.is_some_and(uses_hashicorp_raft).then(|| Duration::from_nanos(least.nanos() / 2));
-    let check = plan.extras.raft.quorum_timeout.or(lease).filter(|_| plan.cluster.raft.check_quorum);
+        plan.cluster.system.is_some_and(uses_hashicorp_raft).then(|| Duration::from_nanos(least.nanos() / 2));
+    let check = plan.cluster.raft.quirks.quorum_timeout.or(lease).filter(|_| plan.cluster.raft.check_quorum);
     check.map_or(least, |check| check.min(least))
 }
 
@@ -113,7 +113,7 @@ pub(crate) fn deposing_pause(plan: &Plan, least: Duration) -> Duration {
 /// its leader stalled for over a second `stalls_per_day` times a day.
 pub(crate) fn estimate_for(plan: &Plan, least: Duration, stalls_per_day: f64) -> f64 {
     let stalls = Stalls::Assumed(stalls_per_day);
-    match plan.extras.system {
+    match plan.cluster.system {
         Some(system) => stalls.estimate(system, Setting { least, ..Setting::of(plan) }),
         // Nothing is known of the software, so every stall beyond the timeout counts.
         None => stalls.longer_than(least.as_secs_f64()),

@@ -60,7 +60,7 @@ impl Clients {
             beside: group.beside.map(|node| Node::new(node, plan)),
             known: group.nodes.map(|nodes| nodes.iter().map(|node| Node::new(node, plan)).collect()),
         };
-        let mut all = Vec::from_iter(plan.extras.groups.iter().map(of_group));
+        let mut all = Vec::from_iter(plan.groups().iter().map(of_group));
 
         let count = clients.count.saturating_sub(all.iter().map(|group| group.count).sum());
         if count > 0 {
@@ -113,7 +113,7 @@ impl Node {
 
         Self {
             is_voter: node.0 <= plan.cluster.voters,
-            is_witness: plan.extras.is_witness(node),
+            is_witness: plan.cluster.is_witness(node),
             machine,
             distances,
         }
@@ -240,9 +240,7 @@ fn with_names(
         let name = GroupName::new(name_of(group)?);
         match &mut expectation {
             Expectation::AvailabilityFor { clients, .. } => *clients = name,
-            Expectation::Downtime { clients: Some(clients), .. } if clients.is_only_writes() => {
-                *clients = GroupName::writes_of(Some(name));
-            }
+
             Expectation::Downtime { clients, .. } | Expectation::Latency { clients, .. } => {
                 *clients = Some(name)
             }

@@ -145,7 +145,7 @@ impl Sketch<'_> {
         let Testbed { plan, layout, .. } = self.testbed;
         let role = match node {
             _ if self.leader == Some(node) => Some("leader"),
-            _ if plan.extras.is_witness(node) => Some("witness"),
+            _ if plan.cluster.is_witness(node) => Some("witness"),
             _ if node.0 > plan.cluster.voters => Some("learner"),
             _ => None,
         };

@@ -5,7 +5,7 @@ use squall_core::plan::Plan;
 
 /// The text of the `new` plan, with its values in comments such as `// election-timeout = 1000 (default)`.
 pub(super) fn with_current_comments(text: &str, old: &Plan, new: &Plan) -> String {
-    let Some(system) = new.extras.system else { return text.into() };
+    let Some(system) = new.cluster.system else { return text.into() };
     let before = deployable::values(old, system);
     let mut changed = deployable::values(new, system);
     changed.retain(|value| !before.contains(value));

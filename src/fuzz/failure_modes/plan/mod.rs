@@ -282,7 +282,7 @@ impl<'a> Task<'a> {
 
         // A failure that was too rare to see it go may still be there. And any witness may get ahead.
         let may_fail_rarely =
-            !assessment.passes_more() || testbed.plan.extras.nodes.values().any(|node| node.witness);
+            !assessment.passes_more() || testbed.plan.cluster.overrides.values().any(|node| node.witness);
 
         testbed.text = with_current_comments(&testbed.text, &self.testbed.scenario, &testbed.scenario);
         let verdict = is_complete.then_some(gravest);

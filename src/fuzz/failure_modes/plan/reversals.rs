@@ -78,7 +78,7 @@ pub(super) fn with_log_check(testbed: &Testbed) -> Option<Candidate> {
     let removal = Edit::removals(&testbed.text).into_iter().find(is_setting)?;
     let cost = Cost::new(Burden::Slight, LOG_CHECK.1);
     let change = FileChange::of_text(&[removal], Kind::Setting, LOG_CHECK.0.into(), cost, testbed);
-    change.tried_on(testbed).filter(|_| testbed.plan.extras.raft.vote_ignores_logs)
+    change.tried_on(testbed).filter(|_| testbed.plan.cluster.raft.quirks.vote_ignores_logs)
 }
 
 /// Removes each tuning and each defect that the file states.

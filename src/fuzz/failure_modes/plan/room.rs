@@ -22,7 +22,7 @@ pub(super) fn defences(testbed: &Testbed, _: &[Row]) -> Vec<Candidate> {
 /// fail.
 pub(super) fn wider_timeouts(testbed: &Testbed, rows: &[Row]) -> Vec<Candidate> {
     let (plan, present) = (&testbed.scenario, Setting::of(&testbed.scenario));
-    let settings = match plan.extras.system {
+    let settings = match plan.cluster.system {
         _ if failing_rows(rows) == 0 => Vec::new(),
         Some(system) => deployable::choices(system)
             .into_iter()

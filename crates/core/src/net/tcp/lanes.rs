@@ -151,14 +151,14 @@ impl Lanes {
     pub(super) const MOST: usize = 5;
 
     pub(crate) fn new(plan: &Plan, software_relies_on_order: bool) -> Self {
-        let (layout, of_nodes) = match plan.extras.system {
+        let (layout, of_nodes) = match plan.cluster.system {
             None => (Layout::Single, [Lane::LINUX; Self::MOST]),
             Some(System::Tikv) => (Layout::Single, [Lane::TIKV; Self::MOST]),
             Some(System::Etcd | System::Pd) => {
                 (Layout::Etcd, Lane::etcd(plan.cluster.raft.election_timeout.0))
             }
             Some(System::Consul | System::Nomad | System::Vault) => {
-                (Layout::HashiCorp, Lane::hashicorp(plan.extras.raft.snapshot_bytes.unwrap_or(0)))
+                (Layout::HashiCorp, Lane::hashicorp(plan.cluster.raft.quirks.snapshot_bytes.unwrap_or(0)))
             }
         };
 

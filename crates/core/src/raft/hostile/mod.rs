@@ -71,8 +71,8 @@ impl Storm {
         let mut dice = Dice::new(seed);
         let count = dice.pick(&[1, 2, 3, 3, 3, 4, 5]);
         let (members, options) = (settings::members(count, &mut dice), settings::options(&mut dice));
-        let quirks = settings::quirks(&mut dice);
-        let servers = (1..=count).map(|id| Server::new(NodeId(id), members, options.clone(), quirks));
+
+        let servers = (1..=count).map(|id| Server::new(NodeId(id), members, options.clone()));
         Self {
             honesty: dice.pick(&[3, 10, 40]),
             dice,

@@ -6,9 +6,7 @@ use super::settings;
 use crate::ids::{Index, NodeId, NodeSet, Term, WriteId};
 use crate::raft::Raft;
 use crate::raft::message::{AppendEntriesReply, Message, Outcome};
-use crate::replica::{
-    Boot, Effect, Effects, Entries, Input, Members, Options, Order, Quirks, Replica, Role, Write,
-};
+use crate::replica::{Boot, Effect, Effects, Entries, Input, Members, Options, Order, Replica, Role, Write};
 use crate::rng::Stream;
 use crate::time::LocalTime;
 use std::collections::VecDeque;
@@ -27,7 +25,7 @@ pub(super) struct Server {
     id: NodeId,
     initial: Members,
     options: Options,
-    quirks: Quirks,
+
     pub(super) disk: Disk,
     process: Option<Process>,
     /// The messages that have left it.
@@ -51,9 +49,9 @@ struct Process {
 }
 
 impl Server {
-    pub(super) fn new(id: NodeId, initial: Members, options: Options, quirks: Quirks) -> Self {
+    pub(super) fn new(id: NodeId, initial: Members, options: Options) -> Self {
         let (disk, sent) = (Disk::new(initial), Vec::new());
-        Self { id, initial, options, quirks, disk, process: None, sent, applications: 0, restorations: 0 }
+        Self { id, initial, options, disk, process: None, sent, applications: 0, restorations: 0 }
     }
 
     pub(super) fn raft(&self) -> Option<&Raft> {
@@ -76,11 +74,11 @@ impl Server {
         let boot =
             Boot { id, options, recovered, commit, files: &[], stream, now, is_first: false, priority };
         let mut out = Effects::default();
-        let Ok(mut raft) = Raft::boot(boot, &mut out) else {
+        let Ok(raft) = Raft::boot(boot, &mut out) else {
             self.disk = Disk::new(self.initial);
             return;
         };
-        raft.vary(self.quirks);
+
         self.process = Some(Process {
             raft,
             deadline: out.deadline,
@@ -110,12 +108,8 @@ impl Server {
 
     pub(super) fn reconfigure(&mut self, now: LocalTime, dice: &mut Dice) {
         let options = settings::changed_options(&self.options, dice);
-        let quirks = Quirks { snapshot_bytes: self.quirks.snapshot_bytes, ..settings::quirks(dice) };
-        self.call(|raft, out| {
-            raft.vary(quirks);
-            raft.reconfigure(now, &options, out);
-        });
-        (self.options, self.quirks) = (options, quirks);
+        self.call(|raft, out| raft.reconfigure(now, &options, out));
+        self.options = options;
     }
 
     /// Like a host, it leaves out a server with a blank disk.

@@ -35,6 +35,7 @@ pub(super) fn options(dice: &mut Dice) -> Options {
         },
         changes: Changes::new(dice.one_in(2), dice.one_in(2)),
         bug: Some(dice.pick(&Bug::ALL)).filter(|_| dice.one_in(4)),
+        quirks: quirks(dice),
     }
 }
 
@@ -43,10 +44,11 @@ pub(super) fn changed_options(before: &Options, dice: &mut Dice) -> Options {
     let Options { eager_votes, reads, changes, bug, .. } = *before;
     let after = options(dice);
     let flow = Flow { max_early_bytes: before.flow.max_early_bytes, ..after.flow };
-    Options { eager_votes, reads, changes, bug, flow, ..after }
+    let quirks = Quirks { snapshot_bytes: before.quirks.snapshot_bytes, ..after.quirks };
+    Options { eager_votes, reads, changes, bug, flow, quirks, ..after }
 }
 
-pub(super) fn quirks(dice: &mut Dice) -> Quirks {
+fn quirks(dice: &mut Dice) -> Quirks {
     let time = |dice: &mut Dice| dice.one_in(4).then(|| Duration::from_millis(dice.pick(&[1, 70, 400])));
     let number = |dice: &mut Dice, all: &[u32]| dice.one_in(4).then(|| dice.pick(all));
     Quirks {

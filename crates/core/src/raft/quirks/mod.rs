@@ -48,13 +48,15 @@ impl Raft {
     /// Whether this server lets its timer run out without a campaign: as a witness, or by
     /// `only_voters_campaign`.
     pub(super) fn abstains(&self) -> bool {
-        self.quirks.is_witness || self.quirks.only_voters_campaign && !self.members().votes(self.id)
+        self.options.quirks.is_witness
+            || self.options.quirks.only_voters_campaign && !self.members().votes(self.id)
     }
 
     /// `resend_lost_entries`: if a follower refuses an entry that it has acknowledged, the leader forgets
     /// what it knew of that log. Returns whether it did.
     pub(super) fn forgets_lost_entries(&mut self, place: usize, refused: Index) -> bool {
-        let forgets = self.quirks.resend_lost_entries && self.progress[place].refusal_shows_loss(refused);
+        let forgets =
+            self.options.quirks.resend_lost_entries && self.progress[place].refusal_shows_loss(refused);
         if forgets {
             self.progress[place].lost(self.log.last(), self.now);
             self.restart_tally();
@@ -80,10 +82,14 @@ impl Raft {
         after: Members,
     ) -> Option<NoChange> {
         let learners = peak_learners(members, change, after);
-        if learners > members.learners.len() && self.quirks.max_learners.is_some_and(|most| learners > most) {
+        if learners > members.learners.len()
+            && self.options.quirks.max_learners.is_some_and(|most| learners > most)
+        {
             return Some(NoChange::TooManyLearners);
         }
-        let (Change::Promote(node), true) = (change, self.quirks.refuse_early_promotion) else { return None };
+        let (Change::Promote(node), true) = (change, self.options.quirks.refuse_early_promotion) else {
+            return None;
+        };
         let matched = self.peers.place(node).map_or(0, |place| self.progress[place].matched().0);
         (matched < self.log.last().0 - self.log.last().0 / 10).then_some(NoChange::LearnerBehind)
     }
@@ -92,7 +98,7 @@ impl Raft {
     /// would be no quorum beside one more voter. A single voter may always add one.
     pub(super) fn lacks_quorum_to_add(&self, members: Members, change: Change) -> bool {
         let adds = matches!(change, Change::AddLearner(_) | Change::AddVoter(_));
-        if !adds || !self.quirks.system.is_some_and(System::checks_additions) {
+        if !adds || !self.options.quirks.system.is_some_and(System::checks_additions) {
             return false;
         }
 

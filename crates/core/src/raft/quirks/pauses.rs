@@ -18,7 +18,9 @@ impl Raft {
     /// Whether this server leads, and refuses all requests of clients for now.
     #[inline]
     pub(in crate::raft) fn pauses_service(&self) -> bool {
-        let Some(system) = self.quirks.system.filter(|_| self.role == Role::Leader) else { return false };
+        let Some(system) = self.options.quirks.system.filter(|_| self.role == Role::Leader) else {
+            return false;
+        };
         let is_new =
             |time: Duration| self.now < self.contact.elected + time.min(self.options.election_timeout.0);
         let misses_member = || self.progress.iter().any(|progress| progress.last_heard().is_none());
@@ -32,7 +34,7 @@ impl Raft {
     /// When the drain ends for a transfer that begins now; `None` if the system has none.
     pub(in crate::raft) fn end_of_drain(&self) -> Option<LocalTime> {
         let half_timeout = Duration::from_nanos(self.options.election_timeout.0.nanos() / 2);
-        self.quirks.system.and_then(System::drain).map(|drain| self.now + drain.min(half_timeout))
+        self.options.quirks.system.and_then(System::drain).map(|drain| self.now + drain.min(half_timeout))
     }
 
     /// Ends the drain if its time is over. Returns whether it did.

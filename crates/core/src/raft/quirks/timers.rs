@@ -18,7 +18,7 @@ use crate::time::{Duration, LocalTime};
 #[derive(Clone, Debug, Default)]
 pub(in crate::raft) struct Timer {
     /// A random word that shifts this server's ticks.
-    phase: Option<u64>,
+    phase: u64,
     /// When a polling follower last heard from a leader or gave its vote.
     contact: Option<LocalTime>,
 }
@@ -33,14 +33,12 @@ impl Timer {
 impl Raft {
     #[inline]
     fn timers(&self) -> Timers {
-        self.quirks.system.map_or(Timers::Exact, System::timers)
+        self.options.quirks.system.map_or(Timers::Exact, System::timers)
     }
 
-    /// Gives a server that imitates a system its own phase, once.
+    /// Gives a server that imitates a system its own phase.
     pub(in crate::raft) fn draw_phase_of_ticks(&mut self) {
-        if self.quirks.system.is_some() && self.timer.phase.is_none() {
-            self.timer.phase = Some(self.stream.word());
-        }
+        self.timer.phase = self.stream.word();
     }
 
     /// Notes a contact if the timer is polled. Returns whether the timer runs on.
@@ -107,13 +105,14 @@ impl Raft {
             let half = Duration::from_nanos(self.options.election_timeout.0.nanos() / 2);
             half.max(self.options.heartbeat.saturating_mul(2))
         };
-        self.quirks.quorum_timeout.or_else(|| (self.timers() == Timers::Polled).then(leader_lease))
+        self.options.quirks.quorum_timeout.or_else(|| (self.timers() == Timers::Polled).then(leader_lease))
     }
 
     /// Libraries with ticks check their quorum once in each minimum timeout, so a reply counts from the check
     /// before it. Returns the time of that check; `None` without ticks, or with a `quorum_timeout`.
     pub(in crate::raft) fn quorum_check_before(&self, reply: LocalTime) -> Option<LocalTime> {
-        let checks = matches!(self.timers(), Timers::Ticks { .. }) && self.quirks.quorum_timeout.is_none();
+        let checks =
+            matches!(self.timers(), Timers::Ticks { .. }) && self.options.quirks.quorum_timeout.is_none();
         let (elected, period) = (self.contact.elected, self.options.election_timeout.0.nanos().max(1));
         checks.then(|| {
             elected + Duration::from_nanos(reply.max(elected).since(elected).nanos() / period * period)
@@ -144,7 +143,7 @@ impl Raft {
         let tick = self.tick().map_or(1, Duration::nanos);
         let ticks =
             (timeout.nanos() / tick).max(self.options.election_timeout.0.nanos().div_ceil(tick)).max(1);
-        let begun = (start.nanos() % tick + self.timer.phase.unwrap_or(0) % tick) % tick;
+        let begun = (start.nanos() % tick + self.timer.phase % tick) % tick;
         start + Duration::from_nanos(ticks.saturating_mul(tick) - begun)
     }
 }

@@ -21,7 +21,7 @@ impl Raft {
     pub(super) fn padding(&self, snapshot: &Snapshot) -> usize {
         let chunks = |bytes: u64| bytes.div_ceil(self.options.snapshot_chunk.get().into());
         let extra = |bytes| chunks(bytes).saturating_sub(chunks(snapshot.data.len() as u64));
-        self.quirks.snapshot_bytes.map_or(0, |bytes| extra(bytes) as usize + 1)
+        self.options.quirks.snapshot_bytes.map_or(0, |bytes| extra(bytes) as usize + 1)
     }
 
     /// The chunk at `offset` of a snapshot with its padding.
@@ -38,12 +38,15 @@ impl Raft {
 
     /// Whether `snapshot_transfer` still holds back the chunks of a transfer after this many heartbeats.
     pub(super) fn is_in_transit(&self, age: u64) -> bool {
-        self.quirks.snapshot_transfer.is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
+        self.options
+            .quirks
+            .snapshot_transfer
+            .is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
     }
 
     /// Whether a transfer is beyond `max_snapshots_sent`, so that nothing is sent.
     pub(super) fn is_one_too_many(&self, transfer: &SnapshotTransfer) -> bool {
-        self.quirks.max_snapshots_sent.is_some_and(|most| transfer.number > most)
+        self.options.quirks.max_snapshots_sent.is_some_and(|most| transfer.number > most)
     }
 
     /// Whether a follower gets no chunk now. Its transfer has lasted for `age` heartbeats.
@@ -59,9 +62,9 @@ impl Raft {
         if self.is_one_too_many(transfer) {
             self.progress[place].heartbeat_during_snapshot(self.log.base());
             self.progress[place].transfer_mut().restart(self.snapshots.last());
-        } else if self.quirks.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
+        } else if self.options.quirks.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
             self.progress[place].begin_snapshot(self.snapshots.last(), self.log.base());
-            quirk!(self.quirks.reports_snapshots => self.report_snapshot(place, out));
+            quirk!(self.options.quirks.reports_snapshots => self.report_snapshot(place, out));
             self.send_chunk(place, out);
         } else {
             return false;
@@ -73,7 +76,7 @@ impl Raft {
     pub(super) fn answers_transfer_given_up(&self, place: usize, reply: &InstallSnapshotReply) -> bool {
         let is_ahead =
             |it: &SnapshotTransfer| reply.next > it.offset.saturating_add(self.options.snapshot_chunk.get());
-        self.quirks.snapshot_timeout.is_some()
+        self.options.quirks.snapshot_timeout.is_some()
             && !reply.done
             && self.progress[place].transfer().is_some_and(is_ahead)
     }

@@ -230,13 +230,13 @@ impl Raft {
     fn cut_log(&mut self, out: &mut Effects) {
         let every = self.options.snapshot_every.map_or(0, |bytes| bytes.get() as usize);
         let trailing = every / 2;
-        quirk!(Some(bytes) = self.quirks.trailing_bytes => let trailing = bytes as usize);
+        quirk!(Some(bytes) = self.options.quirks.trailing_bytes => let trailing = bytes as usize);
         let to = self.log.keeping(self.snapshots.last(), trailing);
         let is_near = |sent: Index| self.log.bytes_between(sent, self.log.last()) < every.saturating_mul(4);
         let sent = self.sent_index().filter(|sent| *sent < to && is_near(*sent));
-        quirk!(self.quirks.compact_during_transfers => let sent = None);
+        quirk!(self.options.quirks.compact_during_transfers => let sent = None);
         let to = sent.unwrap_or(to);
-        quirk!(self.quirks.keep_log_for_followers => let to = self.held_by_all(to));
+        quirk!(self.options.quirks.keep_log_for_followers => let to = self.held_by_all(to));
         self.log.cut(to);
         self.writes.compact_to(to, out);
     }
@@ -272,7 +272,7 @@ impl Raft {
         self.progress[place].begin_snapshot(index, self.log.base());
         self.progress[place].transfer_mut().began_late =
             self.heartbeat_due < self.now + self.options.heartbeat;
-        quirk!(self.quirks.reports_snapshots => self.report_snapshot(place, out));
+        quirk!(self.options.quirks.reports_snapshots => self.report_snapshot(place, out));
         self.send_chunk(place, out);
     }
 
@@ -296,7 +296,7 @@ impl Raft {
         quirk!(self.holds_chunk_back(place, age) => return);
         let snapshot = self.snapshots.get(index).expect("a server that has cut its log has a snapshot");
         let chunk = Cow::from(self.chunk(snapshot, offset as usize));
-        quirk!(self.quirks.snapshot_bytes.is_some() => let chunk = self.padded_chunk(snapshot, offset));
+        quirk!(self.options.quirks.snapshot_bytes.is_some() => let chunk = self.padded_chunk(snapshot, offset));
         let mut membership = Vec::new();
         snapshot.membership.iter().for_each(|it| it.encode(&mut membership));
         let message = Message::InstallSnapshot(InstallSnapshot {
@@ -319,7 +319,7 @@ impl Raft {
 
     /// The number of bytes that are sent for a snapshot.
     fn size_to_send(&self, snapshot: &Snapshot) -> usize {
-        quirk!(self.quirks.snapshot_bytes.is_some() => return self.padding(snapshot) + snapshot.data.len());
+        quirk!(self.options.quirks.snapshot_bytes.is_some() => return self.padding(snapshot) + snapshot.data.len());
         snapshot.data.len()
     }
 
@@ -361,7 +361,7 @@ impl Raft {
             let needed = self.writes.write_with_entry(request.last_index);
             return self.answer_chunk(from, request, (request.size, true), needed, out);
         }
-        quirk!(self.quirks.snapshot_timeout.is_some() => self.begin_anew_at_first_chunk(request));
+        quirk!(self.options.quirks.snapshot_timeout.is_some() => self.begin_anew_at_first_chunk(request));
         let Some(incoming) = self.incoming(request) else { return };
         if incoming.data.len() == request.offset as usize {
             incoming.data.extend_from_slice(request.chunk);
@@ -371,7 +371,7 @@ impl Raft {
             return self.answer_chunk(from, request, (next, false), WriteId::ZERO, out);
         }
         let data = self.snapshots.incoming.take().map(|incoming| incoming.data).unwrap_or_default();
-        quirk!(self.quirks.snapshot_bytes.is_some() => let data = large::without_padding(data));
+        quirk!(self.options.quirks.snapshot_bytes.is_some() => let data = large::without_padding(data));
         let (index, term) = (request.last_index, request.last_term);
         let membership = Membership::decode(request.membership).flatten();
         let write = self.install(Snapshot { index, term, membership, data }, out);

@@ -48,7 +48,7 @@ impl<O: Observer> World<'_, O> {
 
         // A machine that refuses connections resets those of a process that ends. One that lost power does
         // not. Its next process may dial by itself. Otherwise only the next packet brings the reset.
-        let is_reset = self.plan.extras.refuse_when_down && hears_peer;
+        let is_reset = self.plan.cluster.rpc.refuse_when_down && hears_peer;
         let is_replaced = peer.is_some() && (connection.lane.kind == Kind::Pulled || connection.is_idle());
 
         if connection.processes.1 != peer && (is_reset || is_replaced) {

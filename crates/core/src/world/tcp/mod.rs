@@ -17,7 +17,7 @@ impl Plan {
     /// For how long a connection may still stand still after faults that have lasted this long; 0 without
     /// TCP.
     pub fn longest_tcp_backoff(&self, faults_lasted: Duration) -> Duration {
-        if !self.extras.transport.is_tcp() {
+        if !self.network.transport.is_tcp() {
             return Duration::ZERO;
         }
         let latency = self.link_models().map(|link| link.latency.max()).max().unwrap_or_default();

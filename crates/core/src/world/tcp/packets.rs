@@ -79,7 +79,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn packet_arrives(&mut self, id: FlowId, packet: Packet, words: &mut Expansion) -> bool {
         let flow = self.tcp.flow(id);
         let (from, to, link) = (flow.from, flow.to, flow.link);
-        let has_power = self.process_at(to).is_some() || self.plan.extras.refuse_when_down;
+        let has_power = self.process_at(to).is_some() || self.plan.cluster.rpc.refuse_when_down;
 
         // Cuts and crashes were reported when they began.
         let (why, act, origin) = match self.network.loses_packet(link, packet, words) {

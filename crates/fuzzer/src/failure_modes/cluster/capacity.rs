@@ -45,12 +45,12 @@ pub(crate) fn highest_cost(plan: &Plan) -> Duration {
 }
 
 pub(crate) fn operations_per_second(plan: &Plan) -> f64 {
-    let Some(clients) = plan.clients.as_ref().filter(|_| !plan.extras.only_requests) else { return 0.0 };
+    let Some(clients) = plan.load() else { return 0.0 };
     let cycle = match clients.arrival {
         Arrival::OpenLoop { mean } => mean,
         Arrival::ClosedLoop { think } => {
             let one_way = plan.network.default.latency.min() + plan.network.clients.latency.min();
-            think + one_way.saturating_mul(2) + plan.cluster.flush.min()
+            think + one_way.saturating_mul(2) + plan.cluster.disk.flush.min()
         }
     };
     f64::from(clients.count) / cycle.as_secs_f64()

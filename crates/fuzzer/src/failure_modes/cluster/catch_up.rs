@@ -39,9 +39,9 @@ impl CatchUp {
         let backoffs = (0..=lost).map(|doubled| plan.longest_tcp_backoff(fault.saturating_mul(1 << doubled)));
 
         let waits = [
-            plan.extras.reconnect_backoff.map_or(Duration::ZERO, |(_, longest)| longest),
-            plan.cluster.breaker.map_or(Duration::ZERO, |breaker| breaker.cool_down),
-            plan.cluster.call_timeout,
+            plan.cluster.rpc.reconnect_backoff.map_or(Duration::ZERO, |(_, longest)| longest),
+            plan.cluster.rpc.breaker.map_or(Duration::ZERO, |breaker| breaker.cool_down),
+            plan.cluster.rpc.timeout,
         ];
         Self {
             wait: backoffs.chain(waits).fold(timeout, Duration::saturating_add),
@@ -74,7 +74,7 @@ fn transfer_time(plan: &Plan) -> Duration {
     if raft.snapshot_every.is_none() {
         return Duration::ZERO;
     }
-    let SnapshotTransfer { bytes, chunks, time, .. } = SnapshotTransfer::new(plan, raft, &plan.extras.raft);
+    let SnapshotTransfer { bytes, chunks, time, .. } = SnapshotTransfer::new(plan, raft);
 
     // Each chunk has an answer, and either may be lost.
     let messages = 2.0 * chunks as f64;

@@ -10,10 +10,10 @@ pub(crate) fn equals_of(node: NodeId, plan: &Plan) -> NodeSet {
 }
 
 fn can_swap(one: NodeId, other: NodeId, plan: &Plan) -> bool {
-    let Plan { cluster, network, extras, .. } = plan;
+    let Plan { cluster, network, .. } = plan;
     let settings = |node: NodeId| {
         let place = node.0 as usize - 1;
-        (extras.nodes.get(&node), cluster.priorities.get(place), cluster.drifts_ppm.get(place))
+        (cluster.overrides.get(&node), cluster.priorities.get(place), cluster.drifts_ppm.get(place))
     };
 
     let swapped = |node| {
@@ -32,12 +32,12 @@ fn can_swap(one: NodeId, other: NodeId, plan: &Plan) -> bool {
     let keeps_links =
         network.links.iter().all(|&(from, to, _)| link(from, to) == link(swapped(from), swapped(to)));
 
-    let keeps_groups = extras.groups.iter().all(|group| {
+    let keeps_groups = plan.groups().iter().all(|group| {
         group.beside.map(swapped) == group.beside
             && group.nodes.is_none_or(|known| known.contains(one) == known.contains(other))
     });
 
     // Standing faults and scripted requests may name nodes too.
-    let has_script = !plan.faults.is_empty() || !extras.requests.is_empty();
+    let has_script = !plan.faults.is_empty() || !plan.requests().is_empty();
     settings(one) == settings(other) && keeps_links && keeps_groups && !has_script
 }

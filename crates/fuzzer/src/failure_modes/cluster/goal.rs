@@ -68,12 +68,12 @@ impl Goal {
         let (expectations, others): (Vec<_>, Vec<_>) =
             plan.expectations.iter().partition(|expectation| can_be_tested(**expectation, plan));
         let texts = |all: &[Expectation]| all.iter().map(|one| Expected::text_of(one, plan)).collect();
-        let has_load = plan.clients.is_some() && !plan.extras.only_requests;
+        let has_load = plan.load().is_some();
         let writes = share_of_writes(plan);
         let shares = expectations.iter().copied().filter(|expectation| limits_share(*expectation));
         let length = |mut expectation: Expectation| match expectation.span_mut() {
             Some(Span::Between(from, to)) => to.since(*from),
-            _ => (Time::ZERO + plan.duration).since(plan.extras.clients_start),
+            _ => (Time::ZERO + plan.duration).since(plan.clients_start()),
         };
         let length_for_shares = shares.clone().map(length).max().unwrap_or_default();
         let share_periods = SharePeriods::stated(shares, plan);
@@ -172,7 +172,7 @@ impl Goal {
 /// The share of writes among the operations of all clients; none without clients.
 fn share_of_writes(plan: &Plan) -> Option<f64> {
     let clients = plan.clients.as_ref()?;
-    let of_groups = plan.extras.grouped_clients().map(|(_, group)| group.mix.unwrap_or(clients.mix));
+    let of_groups = plan.grouped_clients().map(|(_, group)| group.mix.unwrap_or(clients.mix));
     let mixes = of_groups.chain(repeat(clients.mix)).take(clients.count as usize);
 
     let share = |Mix { put, get, cas }| (put + cas) as f64 / (put + get + cas) as f64;
@@ -201,7 +201,9 @@ fn can_be_tested(mut expectation: Expectation, plan: &Plan) -> bool {
     // Scripted requests don't come when the drawn faults do.
     let needs_load = limits_share(expectation)
         || matches!(expectation, Downtime { .. } | Progress { .. } | Returns { .. });
-    if !is_goal(expectation) || needs_load && plan.extras.only_requests {
+    if !is_goal(expectation)
+        || needs_load && plan.clients.as_ref().is_some_and(|clients| clients.only_requests)
+    {
         return false;
     }
     if plan.storms.is_empty() && plan.faults.iter().all(|fault| is_standing(fault, plan)) {

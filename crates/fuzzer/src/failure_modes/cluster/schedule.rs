@@ -77,7 +77,7 @@ impl Schedule {
         let recovery = period(RECOVERY).max(limit).saturating_add(clients.longest_absence);
         let recovery = recovery.saturating_add(plan.longest_tcp_backoff(long));
 
-        let start = (plan.extras.clients_start + period(WARM_UP)).max(goal.first_judged());
+        let start = (plan.clients_start() + period(WARM_UP)).max(goal.first_judged());
         let recovered = start + long + recover_within.unwrap_or(recovery);
         let judged = period(JUDGED).max(clients.sample);
 
@@ -222,7 +222,7 @@ struct Habits {
 
 impl Habits {
     fn of(plan: &Plan) -> Self {
-        let Some(clients) = plan.clients.as_ref().filter(|_| !plan.extras.only_requests) else {
+        let Some(clients) = plan.load() else {
             return Self::default();
         };
         let (Arrival::OpenLoop { mean: pause } | Arrival::ClosedLoop { think: pause }) = clients.arrival;

@@ -31,7 +31,7 @@ impl SharePeriods {
 
         let none = Self::default();
         let of_span = |span: Span| match span {
-            Span::Run => Self { of_run: end.since(plan.extras.clients_start), ..none },
+            Span::Run => Self { of_run: end.since(plan.clients_start()), ..none },
             Span::Between(from, to) => Self { of_run: to.since(from), ..none },
             Span::Settle => Self { after_faults: end.since(settled), ..none },
             Span::Fault(place) => {

@@ -26,9 +26,8 @@ pub(crate) fn is_standing(fault: &Fault, plan: &Plan) -> bool {
     };
 
     // A disk that lies does its harm only in a crash, so it does not matter when it began to.
-    let is_early = start <= plan.extras.clients_start
-        || precedes_elections()
-        || matches!(fault.action, Action::LoseFlush(_));
+    let is_early =
+        start <= plan.clients_start() || precedes_elections() || matches!(fault.action, Action::LoseFlush(_));
     let is_fixed =
         |target: &Target| matches!(target, Target::All | Target::Node(_) | Target::Nodes(_) | Target::Rest);
     lasts && is_early && !fault.action.is_done_at_once() && fault.action.targets().iter().all(is_fixed)
@@ -54,7 +53,7 @@ pub(crate) fn standing_actions(plan: &Plan) -> impl Iterator<Item = &Action> {
 
 /// Whether no node calls fsync: flushes take no time, and make nothing durable.
 pub(crate) fn is_without_fsync(plan: &Plan) -> bool {
-    plan.cluster.flush == Distribution::Constant(Duration::ZERO)
+    plan.cluster.disk.flush == Distribution::Constant(Duration::ZERO)
         && standing_actions(plan).any(|action| *action == Action::LoseFlush(Target::All))
 }
 

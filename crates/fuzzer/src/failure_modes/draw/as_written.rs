@@ -14,7 +14,7 @@ impl Testbed {
     pub(crate) fn draw_as_written(&self, seed: u64) -> DrawnRun {
         let mut plan = Plan { seed, ..self.scenario.clone() };
         plan.found.take_if(|_| seed != self.scenario.seed);
-        plan.extras.allows_data_loss = false;
+        plan.allows_data_loss = false;
 
         // As in the other rows the figures leave out the warm-up, but not a fault that begins in it.
         let end = Time::ZERO + plan.duration;
@@ -45,8 +45,7 @@ impl Testbed {
         own.faults.iter().all(is_in_other)
             && (own.faults.len(), targets(own)) == (other.faults.len(), targets(other))
             && (own.duration, &own.storms, own.settle) == (other.duration, &other.storms, other.settle)
-            && own.extras.storm_triggers == other.extras.storm_triggers
-            && own.extras.requests == other.extras.requests
+            && own.requests() == other.requests()
     }
 }
 

@@ -67,7 +67,7 @@ impl Testbed {
     /// The same run without its faults.
     pub(crate) fn draw_calm(&self, run: &DrawnRun) -> DrawnRun {
         let mut calm = self.draw_test(Test::NoFault, run.plan.seed, self.schedule);
-        calm.plan.extras.clients_start = run.plan.extras.clients_start;
+        calm.plan.change_clients(|clients| clients.start = run.plan.clients_start());
         calm
     }
 
@@ -107,8 +107,8 @@ impl Testbed {
             FaultDrawer { testbed: self, plan: &drawn.plan, schedule: drawn.schedule, stream, order };
         (drawn.modes, drawn.plan.faults) = drawer.faults(test, drawn.stage, round);
         if let Some(clients) = self.plan.clients.as_ref().filter(|_| !self.needs_warm_up(&drawn)) {
-            drawn.plan.extras.clients_start =
-                schedule.latest_start_of(clients).max(self.plan.extras.clients_start);
+            let start = schedule.latest_start_of(clients).max(clients.start);
+            drawn.plan.change_clients(|clients| clients.start = start);
         }
         drawn.add_reader();
 
@@ -123,15 +123,11 @@ impl Testbed {
         drawn.plan.faults.extend(standing.cloned());
 
         // Only a write ends an outage of writes, and the clients may not attempt one in time.
-        let has_writes =
-            self.goal.has_writers || drawn.plan.extras.requests.iter().any(|request| !request.reads);
+        let has_writes = self.goal.has_writers || drawn.plan.requests().iter().any(|request| !request.reads);
         if has_writes && self.goal.has_few_writes && !drawn.leaves_damage() {
             let voters = drawn.plan.cluster.members().voters;
-            drawn
-                .plan
-                .extras
-                .requests
-                .extend(voters.iter().map(|node| Request::put(drawn.schedule.recovered, node, 0)));
+            let writes = voters.iter().map(|node| Request::put(drawn.schedule.recovered, node, 0));
+            drawn.plan.change_clients(|clients| clients.requests.extend(writes));
         }
 
         (drawn.demands, drawn.plan.expectations) = expectations_of(&self.goal, &drawn).into_iter().unzip();
@@ -148,7 +144,7 @@ impl Testbed {
             || reads_old_entries
             || self.plan.cluster.raft.snapshot_every.is_some()
             || self.scenario.expectations.iter().any(|one| matches!(one, Expectation::Returns { .. }))
-            || !self.plan.extras.requests.is_empty()
+            || !self.plan.requests().is_empty()
             || !self.may_get_fewer_operations()
     }
 
@@ -162,14 +158,15 @@ impl Testbed {
             Pattern::WithReader => prepare_for_reader(&mut drawn.plan, round),
         }
 
-        let own_links = &mut drawn.plan.extras.own_links;
         match (mode.extent, self.assumed_cost) {
             (Extent::CriticalNode | Extent::CriticalSite, _) => drawn.stage = Stage::Long,
 
-            (Extent::Site, _) if self.spares_clients_of(nodes) => *own_links = own_links.union(nodes),
-            (Extent::Site | Extent::TwoSites, _) => {
-                *own_links = own_links.iter().filter(|node| !nodes.contains(*node)).collect()
+            (Extent::Site, _) if self.spares_clients_of(nodes) => {
+                drawn.plan.change_clients(|clients| clients.own_links = clients.own_links.union(nodes));
             }
+            (Extent::Site | Extent::TwoSites, _) => drawn.plan.change_clients(|clients| {
+                clients.own_links = clients.own_links.iter().filter(|node| !nodes.contains(*node)).collect();
+            }),
             (Extent::AllNodes, _) => drawn.schedule = drawn.schedule.with_fault_of(POWER_CUT),
             (Extent::Overload, Some(assumed)) => {
                 let cost = &mut drawn.plan.cluster.cpu.cost_per_frame;
@@ -231,11 +228,11 @@ impl DrawnRun {
     /// Whether this group needs the quorum, and is isolated together with its site.
     pub(crate) fn cuts_off(&self, name: GroupName) -> bool {
         let Test::Single(Mode { extent: Extent::Site, .. }, site) = self.test else { return false };
-        let extras = &self.plan.extras;
-        let group = extras.groups.iter().find(|group| group.name == name && !group.local_reads);
+        let Some(clients) = &self.plan.clients else { return false };
+        let group = clients.groups.iter().find(|group| group.name == name && !group.local_reads);
         group
             .and_then(|group| group.beside)
-            .is_some_and(|node| site.contains(node) && !extras.own_links.contains(node))
+            .is_some_and(|node| site.contains(node) && !clients.own_links.contains(node))
     }
 
     /// When its last fault ends; none without a fault.
@@ -250,5 +247,7 @@ fn shuffle_equals(plan: &mut Plan) {
         let equals = Vec::from_iter(equals_of(first, plan).iter());
         plan.cluster.first_leader = shuffled(equals, plan.seed, "first leader").pop();
     }
-    plan.extras.groups = shuffled(std::mem::take(&mut plan.extras.groups), plan.seed, "order of groups");
+    if let Some(clients) = &mut plan.clients {
+        clients.groups = shuffled(std::mem::take(&mut clients.groups), plan.seed, "order of groups");
+    }
 }

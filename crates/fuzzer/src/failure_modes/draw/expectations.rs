@@ -115,7 +115,7 @@ fn adapted(mut expectation: Expectation, run: &DrawnRun) -> Option<Expectation> 
 /// period from the start of the clients.
 fn of_cold_start(expectation: Expectation, DrawnRun { schedule, plan, .. }: &DrawnRun) -> Expectation {
     let end = match limits_share(expectation) {
-        true => schedule.end.min(plan.extras.clients_start + schedule.share_periods.of_run),
+        true => schedule.end.min(plan.clients_start() + schedule.share_periods.of_run),
         false if schedule.end < schedule.end_of_sample() => schedule.end,
         false => return expectation,
     };
@@ -126,17 +126,23 @@ fn of_cold_start(expectation: Expectation, DrawnRun { schedule, plan, .. }: &Dra
 /// Raft keeps its availability. But it need not have one long outage that takes all the time which that
 /// allows.
 fn without_speed(expectation: Expectation, schedule: Schedule, share_period: Duration) -> Expectation {
-    let (clients, limit, during) = match expectation {
-        Expectation::Downtime { clients, at_most: Some(limit), during, .. } => (clients, limit, during),
+    let (limit, during) = match expectation {
+        Expectation::Downtime { at_most: Some(limit), during, .. } => (limit, during),
         Expectation::Availability { at_least: Some(share), during, .. }
         | Expectation::AvailabilityFor { at_least: Some(share), during, .. } => {
             let length = if let Span::Between(from, to) = during { to.since(from) } else { schedule.long() };
             let millis = length.min(share_period).as_secs_f64() * 1e3 * (1.0 - share.as_f64());
-            (expectation.group(), Duration::from_millis(millis.round() as u64), during)
+            (Duration::from_millis(millis.round() as u64), during)
         }
         _ => return expectation,
     };
-    Expectation::Downtime { clients, at_least: None, at_most: Some(limit.max(SLOW_WRITE)), during }
+    Expectation::Downtime {
+        clients: expectation.group(),
+        only_writes: expectation.counts_only_writes(),
+        at_least: None,
+        at_most: Some(limit.max(SLOW_WRITE)),
+        during,
+    }
 }
 
 /// Whether the test itself would make any cluster miss an expectation.

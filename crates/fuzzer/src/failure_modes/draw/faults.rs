@@ -120,10 +120,9 @@ impl<'a> FaultDrawer<'a> {
         let back = Time::from_nanos(healed.nanos() - catch_up.transfer.nanos());
         let before = Time::from_nanos(back.nanos() - part_of(judged, 2).nanos());
 
-        let mut variations = self.plan.extras.raft;
-        variations.trailing_bytes = Some(0);
-        let raft =
-            Tuning { names: vec!["trailing_bytes"], options: self.plan.cluster.raft.clone(), variations };
+        let mut options = self.plan.cluster.raft.clone();
+        options.quirks.trailing_bytes = Some(0);
+        let raft = Tuning { names: vec!["trailing_bytes"], options };
 
         let step = |id: &str, action| Fault { id: Some(id.into()), action, ..mode.fault(aim, before..back) };
         vec![

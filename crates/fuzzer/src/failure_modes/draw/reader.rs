@@ -5,7 +5,7 @@
 //! that is, so it asks every voter.
 
 use super::drawn_run::DrawnRun;
-use squall_core::plan::{Action, End, Fault, Implementation, Plan, Request, Start};
+use squall_core::plan::{Action, Clients, End, Fault, Implementation, Plan, Request, Start};
 use squall_core::replica::ReadBy;
 use squall_core::time::{Duration, Time};
 
@@ -20,25 +20,26 @@ const JUST_BEFORE: Duration = Duration::from_millis(1);
 pub(crate) fn may_be_stale(plan: &Plan) -> bool {
     let cluster = &plan.cluster;
     matches!(cluster.raft.reads.by, ReadBy::Lease | ReadBy::Local)
-        || plan.extras.has_local_readers()
+        || plan.has_local_readers()
         || cluster.implementation != Implementation::Squall
         || plan.breaks_raft()
 }
 
 /// Fits the clients of a run in this round to the reader.
 pub(crate) fn prepare_for_reader(plan: &mut Plan, round: u64) {
+    let Some(clients) = &mut plan.clients else { return };
+
     // It has to reach both leaders.
-    let extras = &mut plan.extras;
-    extras.own_links = extras.groups.iter().filter_map(|group| group.beside).collect();
+    clients.own_links = clients.groups.iter().filter_map(|group| group.beside).collect();
 
     // One group that accepts stale reads waives the check for all. Every other run tests the other clients.
-    for group in extras.groups.iter_mut().filter(|group| group.local_reads && round % 2 == 1) {
+    for group in clients.groups.iter_mut().filter(|group| group.local_reads && round % 2 == 1) {
         (group.local_reads, group.nodes) = (false, None);
     }
 
     // The reader is the first client, so it belongs to the first group.
-    if let Some(local) = extras.groups.iter().position(|group| group.local_reads) {
-        extras.groups.swap(0, local);
+    if let Some(local) = clients.groups.iter().position(|group| group.local_reads) {
+        clients.groups.swap(0, local);
     }
 }
 
@@ -60,7 +61,7 @@ impl DrawnRun {
         }
 
         let voters = self.plan.cluster.members().voters;
-        let requests = &mut self.plan.extras.requests;
+        let Some(Clients { requests, .. }) = &mut self.plan.clients else { return };
 
         // A leader may take a lease only when somebody reads.
         let before = Time::from_nanos(start.nanos() - self.schedule.shortest_timeout.nanos() / 5);

@@ -2,7 +2,7 @@
 //! more often wait longer, so another load would otherwise look like a worse cluster.
 
 use super::testbed::Testbed;
-use squall_core::plan::{Arrival, Clients, Plan};
+use squall_core::plan::{Arrival, Clients};
 use squall_core::time::Duration;
 use std::iter::zip;
 use std::mem::discriminant;
@@ -11,7 +11,7 @@ impl Testbed {
     /// Whether its clients ask in the same way as those of the `other` one, but less often or with fewer of
     /// them.
     pub fn has_lighter_load_than(&self, other: &Self) -> bool {
-        let Some((own, other)) = load(&self.plan).zip(load(&other.plan)) else { return false };
+        let Some((own, other)) = self.plan.load().zip(other.plan.load()) else { return false };
 
         // These products compare like the rates, but a pause may be zero.
         let rate = |one: &Clients, other: &Clients| u128::from(one.count) * u128::from(pause(other).nanos());
@@ -23,13 +23,13 @@ impl Testbed {
     #[must_use]
     pub fn with_load_of(&self, other: &Self) -> Self {
         let mut scenario = self.scenario.clone();
-        let (Some(clients), Some(wanted)) = (&mut scenario.clients, load(&self.plan).and(load(&other.plan)))
+        let (Some(clients), Some(wanted)) = (&mut scenario.clients, self.plan.load().and(other.plan.load()))
         else {
             return self.clone();
         };
 
         // Clients that only move to another group are no other load.
-        let (groups, wanted_groups) = (&mut scenario.extras.groups, &other.plan.extras.groups);
+        let (groups, wanted_groups) = (&mut clients.groups, &wanted.groups);
         let count_of = |name| wanted_groups.iter().find(|group| group.name == name).map(|group| group.count);
         let counts: Option<Vec<u32>> = groups.iter().map(|group| count_of(group.name)).collect();
         if let Some(counts) = counts.filter(|_| clients.count != wanted.count) {
@@ -44,10 +44,6 @@ impl Testbed {
 
         Self { only: self.only.clone(), ..Self::new(&scenario, &self.text, self.recover_within) }
     }
-}
-
-fn load(plan: &Plan) -> Option<&Clients> {
-    plan.clients.as_ref().filter(|_| !plan.extras.only_requests)
 }
 
 /// The time between the operations of one client.

@@ -94,13 +94,13 @@ impl Testbed {
 
         let mut plan =
             Plan { duration: schedule.end.since(Time::ZERO), settle: None, found: None, ..original.clone() };
-        plan.retain_storms(|_| false);
+        plan.storms.clear();
         plan.faults = standing_faults(original);
         plan.names.clear();
         plan.expectations.clear();
-        plan.extras.premises.clear();
-        plan.extras.strict.safety = true;
-        plan.extras.allows_data_loss = false;
+        plan.premises.clear();
+        plan.strict.safety = true;
+        plan.allows_data_loss = false;
 
         // No Raft can serve clients that are cut off with their node, so those that could miss the goal keep
         // their links. The clients of a site are only placed beside its first node, and keep theirs too.
@@ -111,11 +111,11 @@ impl Testbed {
                 || goal.limits_share_of_all()
                 || has_all_clients(original, group.beside.into_iter().collect())
         };
-        let hosts = original.extras.groups.iter().filter(keeps_links).filter_map(|group| group.beside);
-        plan.extras.own_links = plan.extras.own_links.union(hosts.collect());
+        let hosts = original.groups().iter().filter(keeps_links).filter_map(|group| group.beside);
+        plan.change_clients(|clients| clients.own_links = clients.own_links.union(hosts.collect()));
 
         let mut testbed = Self {
-            is_shuffled: plan.extras.groups.len() > 1 || plan.cluster.first_leader.is_some(),
+            is_shuffled: plan.groups().len() > 1 || plan.cluster.first_leader.is_some(),
             own_faults: original.faults.len() - plan.faults.len() + original.storms.len(),
             plan,
             scenario: original.clone(),
@@ -197,7 +197,7 @@ impl Testbed {
     pub fn runs_like(&self, other: &Self) -> bool {
         let Plan { name, about, seed, .. } = self.scenario.clone();
         self.scenario == Plan { name, about, seed, ..other.scenario.clone() }
-            && self.plan.extras == other.plan.extras
+            && self.plan.clients == other.plan.clients
             && (&self.layout, self.schedule, self.assumed_cost, self.is_shuffled)
                 == (&other.layout, other.schedule, other.assumed_cost, other.is_shuffled)
     }
@@ -335,8 +335,7 @@ fn quicker_snapshots() -> String {
 }
 
 fn clients_beside(plan: &Plan, nodes: NodeSet) -> u32 {
-    let there =
-        plan.extras.groups.iter().filter(|group| group.beside.is_some_and(|node| nodes.contains(node)));
+    let there = plan.groups().iter().filter(|group| group.beside.is_some_and(|node| nodes.contains(node)));
     there.map(|group| group.count).sum()
 }
 

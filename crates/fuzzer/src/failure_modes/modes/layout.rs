@@ -62,7 +62,7 @@ impl Layout {
         let voters = plan.cluster.members().voters;
         let present: NodeSet = voters.iter().filter(|node| !absent.contains(*node)).collect();
         let quorum = voters.len() / 2 + 1;
-        let can_lead = |node: &NodeId| !plan.extras.is_witness(*node);
+        let can_lead = |node: &NodeId| !plan.cluster.is_witness(*node);
         let is_critical = |lost: NodeSet| {
             let left: NodeSet = present.iter().filter(|node| !lost.contains(*node)).collect();
             left.len() < quorum || !left.iter().any(|node| can_lead(&node))
@@ -240,7 +240,7 @@ mod tests {
             );
             let (mut plan, _) = scenario::read(&text).expect("a scenario");
             (1..=witnesses)
-                .for_each(|node| plan.extras.nodes.entry(NodeId(node)).or_default().witness = true);
+                .for_each(|node| plan.cluster.overrides.entry(NodeId(node)).or_default().witness = true);
 
             let all = (1_u32 << (voters + 1)) - 1;
             let stops = |lost: u32| {

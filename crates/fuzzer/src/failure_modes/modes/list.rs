@@ -188,7 +188,7 @@ pub(crate) static MODES: [Mode; 41] = [
         "Each voter in turn stops for an election timeout, as in an upgrade.",
         |aim| Action::Stop {
             target: Target::Nodes(aim.nodes),
-            hand_over: aim.plan.extras.system.is_some_and(System::hands_over),
+            hand_over: aim.plan.cluster.system.is_some_and(System::hands_over),
         },
     )
     .happening(Pattern::InTurn),
@@ -315,7 +315,7 @@ impl Aim<'_> {
 
     /// The fault replaces a disk's latency, and must not speed up one that is slower anyway.
     fn slow_disk(&self, target: Target, flush: Distribution) -> Action {
-        let usual = self.plan.cluster.flush.min();
+        let usual = self.plan.cluster.disk.flush.min();
         Action::SlowDisk {
             target,
             flush: Distribution::Uniform(flush.min().max(usual), flush.max().max(usual)),

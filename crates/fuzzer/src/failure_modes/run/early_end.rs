@@ -147,7 +147,7 @@ impl DrawnRun {
         let service = judges.metrics().account(now).availability_since(since);
         let is_flawless =
             service.done > 0 && service.done == service.operations && service.uptime == service.observed;
-        self.plan.clients.is_none() || (is_flawless && !self.plan.extras.only_requests)
+        self.plan.clients.as_ref().is_none_or(|clients| is_flawless && !clients.only_requests)
     }
 }
 

@@ -110,7 +110,7 @@ impl Finished<'_> {
 
         // Most runs spare clients that are tied to some nodes, so a few without harm prove little.
         let has_tied_clients =
-            testbed.plan.extras.groups.iter().any(|group| group.beside.is_some() || group.nodes.is_some());
+            testbed.plan.groups().iter().any(|group| group.beside.is_some() || group.nodes.is_some());
         let margin = if !testbed.can_matter(row) {
             Margin::Untouched
         } else if used_ppb > WHOLE / 2 && !is_exempt {

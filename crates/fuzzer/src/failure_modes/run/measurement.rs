@@ -109,10 +109,10 @@ impl Finished<'_> {
         }
 
         let mut without_groups = plan.clone();
-        without_groups.extras.groups.clear();
+        without_groups.change_clients(|clients| clients.groups.clear());
         let mut all = self.of_groups(&without_groups);
         all.extend(self.time_to_catch_up.map(|time| of_all(Figure::CatchUp, time.nanos())));
-        if !plan.extras.groups.is_empty() {
+        if !plan.groups().is_empty() {
             all.extend(self.of_groups(plan).into_iter().filter(|one| one.clients.is_some()));
         }
         all

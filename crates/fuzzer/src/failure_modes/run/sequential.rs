@@ -16,7 +16,7 @@ impl DrawnRun {
     /// The writes per 1,000 s that such a caller completes while the faults of this run last; none unless the
     /// cluster is like a real system.
     pub(super) fn sequential_rate(&self) -> Option<u64> {
-        self.plan.extras.system.filter(|_| !self.test.row().rules_out_service())?;
+        self.plan.cluster.system.filter(|_| !self.test.row().rules_out_service())?;
         let clients = self.plan.clients.clone()?;
         let caller = Clients {
             count: 1,
@@ -24,19 +24,19 @@ impl DrawnRun {
             arrival: Arrival::ClosedLoop { think: self.plan.cluster.raft.heartbeat },
             mix: Mix { put: 1, get: 0, cas: 0 },
             timeout: clients.timeout.max(TIMEOUT),
+            groups: Vec::new(),
+            requests: Vec::new(),
+            only_requests: false,
             ..clients
         };
 
         let end = self.end_of_faults().unwrap_or(self.schedule.healed);
-        let mut plan = Plan {
+        let plan = Plan {
             clients: Some(caller),
             duration: end.since(Time::ZERO),
             expectations: Vec::new(),
             ..self.plan.clone()
         };
-        plan.extras.groups.clear();
-        plan.extras.requests.clear();
-        plan.extras.only_requests = false;
 
         let run = Run::new(&plan).without_digest().judge_with(Judges::new(&plan).without_causes());
         let done = run.judges.metrics().account(end).availability_since(self.schedule.start).done;

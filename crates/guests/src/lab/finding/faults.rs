@@ -68,7 +68,7 @@ fn write_losses(run: &Run, text: &mut Text) {
 /// Says that saves take time, if they do and that matters. In the course they take none.
 fn write_slow_saves(plan: &Plan, faults: &[&Fault], text: &mut Text) {
     let has_crash = faults.iter().any(|fault| matches!(fault.action, Action::Crash(_)));
-    let saves_take_time = plan.cluster.flush != Distribution::Constant(Duration::ZERO);
+    let saves_take_time = plan.cluster.disk.flush != Distribution::Constant(Duration::ZERO);
     if has_crash && saves_take_time {
         text.indented(
             "In this run a save takes a moment, and later messages wait for it. A crash in that moment \

@@ -52,8 +52,8 @@ impl<'a> History<'a> {
         leaderships: &'a [Leadership],
     ) -> Self {
         let has_blocking_disk = |node| {
-            let own_setting = plan.extras.nodes.get(&node).and_then(|own| own.blocking);
-            own_setting.unwrap_or(plan.cluster.blocking)
+            let own_setting = plan.cluster.overrides.get(&node).and_then(|own| own.blocking);
+            own_setting.unwrap_or(plan.cluster.disk.blocking)
         };
         let usual_timeout = plan.cluster.raft.election_timeout;
 

@@ -7,7 +7,7 @@ use crate::measure::options_in_force::options_at;
 use crate::measure::snapshot_transfer::{SnapshotTransfer, longest_call};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::{Action, Link};
-use squall_core::replica::{Options, Quirks, ReadBy};
+use squall_core::replica::{Options, ReadBy};
 use squall_core::time::{Duration, Time};
 
 /// The time that a message and its answer take between two nodes.
@@ -29,14 +29,13 @@ impl History<'_> {
 
     /// The options of Raft that a node has at this time.
     pub(crate) fn options(&self, node: NodeId, at: Time) -> Options {
-        let (options, _) = options_at(self.plan, self.faults.iter().copied(), node, at);
+        let options = options_at(self.plan, self.faults.iter().copied(), node, at);
         options
     }
 
     /// The settings of each node at the start, and those that faults have made by this time.
-    fn all_settings(&self, by: Time) -> Vec<(Options, Quirks)> {
-        let mut settings: Vec<_> =
-            self.plan.machines().map(|machine| (machine.raft, self.plan.extras.raft)).collect();
+    fn all_settings(&self, by: Time) -> Vec<Options> {
+        let mut settings: Vec<_> = self.plan.machines().map(|machine| machine.raft).collect();
 
         for fault in self.faults.iter().filter(|fault| fault.from_ns <= Some(by.nanos())) {
             if let Some(Action::Configure { raft, .. }) = fault_sources::action(self.plan, fault.source) {
@@ -49,9 +48,9 @@ impl History<'_> {
     /// The longest time that any timer of a node could have taken by this time.
     pub(crate) fn longest_timer(&self, by: Time) -> Duration {
         let mut longest = Duration::ZERO;
-        for (options, quirks) in self.all_settings(by) {
+        for options in self.all_settings(by) {
             let (_, election) = options.election_timeout;
-            let (_, candidacy) = quirks.candidate_timeout.unwrap_or_default();
+            let (_, candidacy) = options.quirks.candidate_timeout.unwrap_or_default();
             longest = longest.max(election).max(candidacy).max(options.heartbeat);
         }
         longest
@@ -59,7 +58,7 @@ impl History<'_> {
 
     /// The longest time that a node waits before it calls a peer again; zero if it does not wait.
     pub(crate) fn longest_reconnect_backoff(&self) -> Duration {
-        self.plan.extras.reconnect_backoff.map_or(Duration::ZERO, |(_, longest)| longest)
+        self.plan.cluster.rpc.reconnect_backoff.map_or(Duration::ZERO, |(_, longest)| longest)
     }
 
     pub(crate) fn client_count(&self) -> u32 {
@@ -86,7 +85,7 @@ impl History<'_> {
     /// Whether clients send reads to followers, which answer them only once they have caught up.
     pub(crate) fn reads_wait_at_followers(&self) -> bool {
         let reads = self.plan.cluster.raft.reads;
-        let of_groups = self.plan.extras.groups.iter().filter_map(|group| group.mix);
+        let of_groups = self.plan.groups().iter().filter_map(|group| group.mix);
         let mut mixes = self.plan.clients.iter().map(|clients| clients.mix).chain(of_groups);
         reads.at_followers
             && matches!(reads.by, ReadBy::Index | ReadBy::Lease)
@@ -97,7 +96,7 @@ impl History<'_> {
     pub(crate) fn endpoints(&self, client: ClientId) -> Option<NodeSet> {
         // The groups take the clients in order: groups of 2 and 3 have the clients 1 to 2 and 3 to 5.
         let mut last_of_group = 0;
-        for group in &self.plan.extras.groups {
+        for group in self.plan.groups() {
             last_of_group += group.count;
             if client.0 <= last_of_group {
                 return group.nodes;
@@ -133,7 +132,7 @@ impl History<'_> {
         let transfer = self.snapshot_transfer_time(by);
 
         // Some settings let a leader stop sending snapshots, or abort each before it has arrived.
-        let may_give_up = |(_, quirks): &(Options, Quirks)| {
+        let may_give_up = |Options { quirks, .. }: &Options| {
             let aborts_transfers = quirks.snapshot_timeout.is_some_and(|limit| limit <= transfer);
             quirks.max_snapshots_sent.is_some() || aborts_transfers
         };
@@ -151,8 +150,7 @@ impl History<'_> {
         if !self.plan.takes_snapshots() {
             return Duration::ZERO;
         }
-        let time =
-            |(options, quirks): &(Options, Quirks)| SnapshotTransfer::new(self.plan, options, quirks).time;
+        let time = |options: &Options| SnapshotTransfer::new(self.plan, options).time;
         self.all_settings(by).iter().map(time).max().unwrap_or_default()
     }
 }

@@ -124,7 +124,7 @@ impl Moment<'_> {
         // The client may ask only followers. Unless these forward requests, that setting is in its way.
         let mut ways = Ways::NONE;
         for follower in endpoints.iter() {
-            if self.history.plan.extras.forwards {
+            if self.history.plan.cluster.rpc.forward {
                 let under_way = self.hindering_forwarded_request(address, follower, leader);
                 ways.add_all(&self.ways_past_breaker(address, follower, under_way));
             } else {
@@ -202,7 +202,7 @@ impl Moment<'_> {
     /// Like [`Self::ways_to_get_answer`], but at an earlier time.
     fn ways_to_get_answer_at(&self, at: Time, client: Address, node: NodeId) -> Ways {
         // Other nodes matter only if the node that was asked leads or forwards.
-        let needs_peers = self.history.plan.extras.forwards || self.history.leads(node, at);
+        let needs_peers = self.history.plan.cluster.rpc.forward || self.history.leads(node, at);
         let matters = |stretch: &Stretch| match stretch.channel {
             Channel::Link(from, to) if from == client || to == client => !stretch.is_wait(),
             Channel::Link(from, to) => needs_peers && from.as_node().is_some() && to.as_node().is_some(),
@@ -229,7 +229,7 @@ impl Moment<'_> {
 
         // A follower either forwards the request, or answers at once that it does not lead.
         match self.history.sitting_leader(self.at) {
-            Some(leader) if self.history.plan.extras.forwards => {
+            Some(leader) if self.history.plan.cluster.rpc.forward => {
                 let work = self.ways_to_do_operation(leader);
                 work.and(&Ways::one(self.hindering_forwarded_request(client, node, leader)))
             }

@@ -97,7 +97,7 @@ impl Moment<'_> {
             | self.hindering(Channel::Disk(node))
             | self.delaying_candidacy(node, outage);
 
-        if self.history.plan.extras.is_witness(node) {
+        if self.history.plan.cluster.is_witness(node) {
             sources |= self.inquiry.admit_setting(Setting::Witness, Channel::Role(node), outage.from);
         }
         sources

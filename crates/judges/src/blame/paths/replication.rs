@@ -37,7 +37,7 @@ impl Moment<'_> {
         // Whatever stops the leader stands in every way. Its disk does so only if commits wait for that disk,
         // or if the view is lenient: it counts whatever might hinder.
         let mut at_leader = self.stopping(leader);
-        if plan.extras.raft.wait_for_own_disk || self.is_lenient() {
+        if plan.cluster.raft.quirks.wait_for_own_disk || self.is_lenient() {
             at_leader |= self.hindering(Channel::Disk(leader));
         }
 

@@ -147,8 +147,8 @@ impl Question<'_> {
         // Some settings hinder without leaving a stretch: clients that may ask only a follower, a node's own
         // timeout, priorities.
         let plan = self.inquiry.history.plan;
-        let has_own_settings = !plan.extras.groups.is_empty()
-            || !plan.extras.nodes.is_empty()
+        let has_own_settings = !plan.groups().is_empty()
+            || !plan.cluster.overrides.is_empty()
             || !plan.cluster.priorities.is_empty();
 
         // A lenient look also counts stretches that are over.

@@ -45,7 +45,7 @@ impl History<'_> {
     /// Says that snapshots failed to bring the member up to date, if so.
     fn trouble_with_snapshots(&self, lag: &Lag, blame: &Blame) -> Option<String> {
         let never_ended = lag.to.is_none();
-        if let Some(limit) = self.plan.extras.raft.max_snapshots_sent
+        if let Some(limit) = self.plan.cluster.raft.quirks.max_snapshots_sent
             && never_ended
             && lag.snapshots.max(lag.snapshots_sent) >= u64::from(limit)
         {
@@ -70,7 +70,7 @@ impl History<'_> {
         }
 
         // This continues the clause "lost entries that it had acknowledged".
-        if has_lost_entries(lag.node, blame) && !self.plan.extras.raft.resend_lost_entries {
+        if has_lost_entries(lag.node, blame) && !self.plan.cluster.raft.quirks.resend_lost_entries {
             return Some(", which a leader does not send a second time".into());
         }
 
@@ -87,7 +87,7 @@ impl History<'_> {
     /// Names the first group of clients that asks only this member, if there is one.
     fn clients_that_depend_on(&self, member: NodeId) -> Option<String> {
         let only_member = NodeSet::from_iter([member]);
-        let group = self.plan.extras.groups.iter().find(|group| group.nodes == Some(only_member))?;
+        let group = self.plan.groups().iter().find(|group| group.nodes == Some(only_member))?;
         Some(format!("this affects the clients {:?}, which ask no other node", group.name.as_str()))
     }
 }

@@ -56,7 +56,7 @@ impl History<'_> {
         let Wait { length, lapse } = blame.wait?;
         let planted = match self.plan.cluster.raft.bug {
             Some(bug) => format!(" (the bug {bug:?} is planted)"),
-            None if self.plan.extras.raft.vote_ignores_logs => " (votes ignore logs)".into(),
+            None if self.plan.cluster.raft.quirks.vote_ignores_logs => " (votes ignore logs)".into(),
             None => String::new(),
         };
         let length = short(length);

@@ -67,7 +67,7 @@ impl<'a> Reason<'a> {
     fn before_first_leader(&self) -> String {
         let history = self.history;
         let voters = history.members(self.election.from).voters;
-        if voters.iter().all(|voter| history.plan.extras.joiners.contains(voter)) {
+        if voters.iter().all(|voter| history.plan.cluster.joiners.contains(voter)) {
             return "nobody had led yet: all voters waited to join, and none was bootstrapped".into();
         }
 

@@ -188,7 +188,7 @@ impl Reason<'_> {
     /// Whether most of the outage was a roll call: in some imitated systems a new leader refuses requests for
     /// a limited time, until all members have answered it.
     fn is_roll_call(&self) -> bool {
-        let Some(limit) = self.history.plan.extras.system.and_then(System::roll_call) else { return false };
+        let Some(limit) = self.history.plan.cluster.system.and_then(System::roll_call) else { return false };
         let Some(leadership) = self.history.leaderships(self.stall.from).last() else { return false };
 
         let halfway = self.stall.from + half(self.stall.length());
@@ -198,15 +198,15 @@ impl Reason<'_> {
     /// The nodes that the clients ask, if none of the clients may ask the leader.
     fn nodes_that_clients_are_tied_to(&self) -> Option<NodeSet> {
         // A client outside all groups may ask any node.
-        let extras = &self.history.plan.extras;
+
         let clients = self.history.plan.clients.as_ref()?;
-        if extras.grouped_clients().count() < clients.count as usize {
+        if self.history.plan.grouped_clients().count() < clients.count as usize {
             return None;
         }
 
         // So may the clients of a group that lists no nodes.
         let mut nodes = NodeSet::EMPTY;
-        for group in &extras.groups {
+        for group in &clients.groups {
             nodes = nodes.union(group.nodes?);
         }
         (!nodes.contains(self.leader)).then_some(nodes)

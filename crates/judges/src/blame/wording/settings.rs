@@ -33,7 +33,7 @@ impl History<'_> {
 
         match setting {
             // Settings of the network.
-            Setting::Loss if self.plan.extras.transport.is_tcp() => {
+            Setting::Loss if self.plan.network.transport.is_tcp() => {
                 format!("{} of the packets get lost", rate(link.loss))
             }
             Setting::Loss => format!("{} of the messages get lost", rate(link.loss)),

@@ -44,7 +44,7 @@ impl History<'_> {
     /// Names the group of these clients, if all of them are in the same one.
     fn group_that_was_hit(&self, clients: &[ClientId]) -> Option<String> {
         let group_name = |client: &ClientId| {
-            let (_, group) = self.plan.extras.grouped_clients().find(|(member, _)| member == client)?;
+            let (_, group) = self.plan.grouped_clients().find(|(member, _)| member == client)?;
             Some(group.name)
         };
 

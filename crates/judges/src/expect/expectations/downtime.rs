@@ -23,7 +23,7 @@ impl Downtime {
             expectation.group().is_none()
                 && plan.expectations.iter().all(|other| other.group() != Some(*name))
         };
-        let names = plan.extras.groups.iter().map(|group| group.name).filter(is_unwatched);
+        let names = plan.groups().iter().map(|group| group.name).filter(is_unwatched);
         Self {
             limits,
             kind: if expectation.counts_only_writes() { Kind::Writes } else { Kind::All },

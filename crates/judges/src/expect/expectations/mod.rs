@@ -246,7 +246,7 @@ impl Expectations {
             watches_leaders: plan.expectations.iter().any(|it| {
                 matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
             }),
-            looks_closely: !plan.extras.premises.is_empty()
+            looks_closely: !plan.premises.is_empty()
                 || plan.expectations.iter().any(|it| {
                     matches!(
                         it,

@@ -19,7 +19,7 @@ impl Premises {
             let all_of_them = Limits { at_least: None, at_most: None, during: Span::Between(from, to) };
             (state, InState::new((state, Some(nodes)), all_of_them, None, plan))
         };
-        Self(plan.extras.premises.iter().map(watch).collect())
+        Self(plan.premises.iter().map(watch).collect())
     }
 
     pub(super) fn take(&mut self, record: &Record, moments: &Moments) {

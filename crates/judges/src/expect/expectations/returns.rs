@@ -23,7 +23,7 @@ pub(super) struct Returns {
 impl Returns {
     pub(super) fn new(within: Duration, after: Moment, to: Option<Goodput>, plan: &Plan) -> Self {
         let is_paced = plan.clients.as_ref().is_some_and(|it| matches!(it.arrival, Arrival::OpenLoop { .. }));
-        Self { within, after, to, start: plan.extras.clients_start, is_paced }
+        Self { within, after, to, start: plan.clients_start(), is_paced }
     }
 
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {

@@ -18,7 +18,7 @@ impl Subject {
     }
 
     pub(super) fn of_group(name: GroupName, plan: &Plan) -> Self {
-        let clients = plan.extras.grouped_clients().filter(|(_, group)| group.name == name);
+        let clients = plan.grouped_clients().filter(|(_, group)| group.name == name);
         Self(Some(clients.map(|(client, _)| client.into()).collect()))
     }
 

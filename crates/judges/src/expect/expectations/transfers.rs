@@ -39,7 +39,7 @@ impl Transfers {
         let aftermath = plan.longest_tcp_backoff(plan.duration);
 
         // On a lossy link TCP may do that at any time.
-        let troubles = u32::from(plan.extras.transport.is_tcp() && plan.has_lossy_link());
+        let troubles = u32::from(plan.network.transport.is_tcp() && plan.has_lossy_link());
         Self { within, brief, troubles, aftermath, calm_since: Time::ZERO, owed: None, succeeded: 0 }
     }
 

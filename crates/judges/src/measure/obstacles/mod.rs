@@ -203,7 +203,7 @@ impl Causes {
             delivered: None,
             delays: Delays::new(plan),
             shed: None,
-            sheds_for: if plan.cluster.breaker.is_some() { Cause::BreakerOpen } else { Cause::Overload },
+            sheds_for: if plan.cluster.rpc.breaker.is_some() { Cause::BreakerOpen } else { Cause::Overload },
             stalls: Vec::new(),
             is_handing_over: false,
             believed: None,

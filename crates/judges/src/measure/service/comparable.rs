@@ -114,8 +114,7 @@ impl Account<'_> {
                 Some(previous) if outages == previous_outages => previous.figures,
                 _ => clients.availability_with(&outages, Window::since(from)),
             };
-            let worst_group =
-                (!plan.extras.groups.is_empty()).then(|| account.worst_group_downtime(plan, from));
+            let worst_group = (!plan.groups().is_empty()).then(|| account.worst_group_downtime(plan, from));
             all.push(ServiceByThreshold {
                 late_after,
                 figures,

@@ -58,7 +58,7 @@ impl Account<'_> {
         let mut singles = Vec::new();
         for group in self.groups(plan) {
             singles.extend(group.cut_off());
-            if !plan.extras.groups.is_empty() {
+            if !plan.groups().is_empty() {
                 let latency = group.operations.latency_of_successes();
                 services.push(GroupService { latency, ..group.service() });
             }
@@ -70,7 +70,7 @@ impl Account<'_> {
 
     /// The downtime from `start` on of the group that had most; zero if the plan names no group.
     pub fn worst_group_downtime(&self, plan: &Plan, start: Time) -> Duration {
-        if plan.extras.groups.is_empty() {
+        if plan.groups().is_empty() {
             return Duration::ZERO;
         }
         let downtime = |group: &Group<'_>| group.operations.availability(Window::since(start)).downtime;
@@ -88,7 +88,7 @@ impl Account<'_> {
 
     /// The named groups, then the other clients if there are any. Clients are numbered in that order.
     fn groups(&self, plan: &Plan) -> Vec<Group<'_>> {
-        let named = plan.extras.groups.iter().map(|group| (Some(group.name.as_str()), group.count));
+        let named = plan.groups().iter().map(|group| (Some(group.name.as_str()), group.count));
         let count = plan.clients.as_ref().map_or(0, |clients| clients.count);
         let others = count.saturating_sub(named.clone().map(|(_, count)| count).sum());
 

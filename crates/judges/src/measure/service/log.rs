@@ -80,14 +80,14 @@ pub(crate) struct Log {
 
 impl Log {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let think = match plan.clients.as_ref().map(|clients| &clients.arrival) {
-            Some(Arrival::ClosedLoop { think }) if !plan.extras.only_requests => Some(*think),
+        let think = match plan.load().map(|clients| &clients.arrival) {
+            Some(Arrival::ClosedLoop { think }) => Some(*think),
             _ => None,
         };
         let quiet = plan.settle.map(|settle| Window { from: settle.from, to: settle.loaded() });
 
         let mut last_of_groups: Vec<u32> = Vec::new();
-        for group in &plan.extras.groups {
+        for group in plan.groups() {
             last_of_groups.push(last_of_groups.last().unwrap_or(&0) + group.count);
         }
         Self {
@@ -97,7 +97,7 @@ impl Log {
             last_latencies: Vec::new(),
             is_writer: Vec::new(),
             last_of_groups,
-            deadline: plan.extras.deadline.unwrap_or(PATIENCE),
+            deadline: plan.deadline().unwrap_or(PATIENCE),
             timeout: plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout),
             think,
             known_outages: OnceLock::new(),

@@ -64,7 +64,7 @@ const VALIDATION: Defence = Defence {
     name: "validation",
     is_on: |_| true,
     is_chosen: |plan| {
-        let is_needed = damages_messages(plan) && plan.extras.transport != Transport::Tcp;
+        let is_needed = damages_messages(plan) && plan.network.transport != Transport::Tcp;
         is_needed || matches!(plan.cluster.integrity, Integrity::Keyed { .. })
     },
     acts: &[Act::Rejected],
@@ -75,7 +75,7 @@ const VALIDATION: Defence = Defence {
             _ if !damages_messages(plan) => {
                 return "no fault damages messages; add `Corrupt` or `Forge`".into();
             }
-            _ if believed == 0 && plan.extras.transport == Transport::Tcp => {
+            _ if believed == 0 && plan.network.transport == Transport::Tcp => {
                 return "TCP discards damaged packets first; write `transport: ProxiedTcp`".into();
             }
             _ if believed == 0 => return "it found no message to reject".into(),
@@ -97,7 +97,7 @@ const ACCESS_RIGHTS: Defence = Defence {
 
 pub(super) const BREAKERS_OF_LEADERS: Defence = Defence {
     name: "breakers of leaders",
-    is_on: |plan| plan.cluster.breaker.is_some(),
+    is_on: |plan| plan.cluster.rpc.breaker.is_some(),
     is_chosen: |_| true,
     acts: &[Act::CallSpared],
     also: &[Act::BreakerOpened],
@@ -124,7 +124,7 @@ const NEVER_OPENED: &str = "none opened, since too few calls to one node failed 
 
 const SEND_QUEUE: Defence = Defence {
     name: "send queue",
-    is_on: |plan| plan.extras.send_queue.is_some(),
+    is_on: |plan| plan.cluster.rpc.send_queue.is_some(),
     is_chosen: |_| true,
     acts: &[Act::NotQueued],
     also: &[],
@@ -133,7 +133,7 @@ const SEND_QUEUE: Defence = Defence {
 
 const RECONNECT_BACKOFF: Defence = Defence {
     name: "reconnect backoff",
-    is_on: |plan| plan.extras.reconnect_backoff.is_some(),
+    is_on: |plan| plan.cluster.rpc.reconnect_backoff.is_some(),
     is_chosen: |_| true,
     acts: &[Act::Withheld],
     also: &[],
@@ -259,7 +259,7 @@ fn has_clients(plan: &Plan, condition: fn(&Clients) -> bool) -> bool {
 
 /// A cluster that is like a real system inherits options which its author has not asked for.
 const fn imitates_no_system(plan: &Plan) -> bool {
-    plan.extras.system.is_none()
+    plan.cluster.system.is_none()
 }
 
 fn damages_messages(plan: &Plan) -> bool {

@@ -39,7 +39,7 @@ fn manner(kind: ActionKind, plan: &Plan) -> Manner {
         }
         Kind::Starve => Acts("no message of that kind came for its nodes"),
         // Such a system needs no message to the old address, and that is what the fault tests.
-        Kind::NewAddress if plan.extras.system.is_some_and(System::dials_both_ways) => {
+        Kind::NewAddress if plan.cluster.system.is_some_and(System::dials_both_ways) => {
             State("at a new address")
         }
         Kind::NewAddress => Acts("nobody called the old address; a leader gets only answers"),
@@ -167,7 +167,7 @@ impl PlannedFault<'_> {
 
     /// What it did, in words.
     fn deeds(&self, end: Time) -> String {
-        let (kind, acts) = (self.action.kind(), in_words_over(self.plan.extras.transport, &self.counts));
+        let (kind, acts) = (self.action.kind(), in_words_over(self.plan.network.transport, &self.counts));
         let Occurrences { begun, refusals, .. } = &self.occurrences;
         match (manner(kind, self.plan), &begun[..]) {
             // Such a flood may reach another limit, but hardly the one that its author had in mind.

@@ -25,8 +25,8 @@ macro_rules! variation {
     ($field:ident $(: $on:literal)?, $means:literal) => {
         Row {
             switch: concat!(stringify!($field) $(, ": ", $on)?),
-            asked: |plan| raft(plan.extras.raft.$field != Quirks::default().$field, stringify!($field)),
-            leave_out: |plan| plan.extras.raft.$field = Quirks::default().$field,
+            asked: |plan| raft(plan.cluster.raft.quirks.$field != Quirks::default().$field, stringify!($field)),
+            leave_out: |plan| plan.cluster.raft.quirks.$field = Quirks::default().$field,
             means: [Means($means), ONLY_SQUALL, ONLY_SQUALL],
         }
     };
@@ -274,8 +274,8 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         switch: "rpc.breaker",
-        asked: |plan| at(plan.cluster.breaker.is_some(), Place::Rpc("breaker")),
-        leave_out: |plan| plan.cluster.breaker = None,
+        asked: |plan| at(plan.cluster.rpc.breaker.is_some(), Place::Rpc("breaker")),
+        leave_out: |plan| plan.cluster.rpc.breaker = None,
         means: [
             Means("a peer that does not answer is sent heartbeats alone for a while"),
             Same,
@@ -423,14 +423,14 @@ pub(super) const ROWS: &[Row] = &[
     action!(Configure, "settings change during the run"),
     Row {
         switch: "witness: true",
-        asked: |plan| cluster(plan.extras.nodes.values().any(|own| own.witness), "nodes"),
-        leave_out: |plan| plan.extras.nodes.values_mut().for_each(|own| own.witness = false),
+        asked: |plan| cluster(plan.cluster.overrides.values().any(|own| own.witness), "nodes"),
+        leave_out: |plan| plan.cluster.overrides.values_mut().for_each(|own| own.witness = false),
         means: [Means("a node votes, but never leads"), ONLY_SQUALL, ONLY_SQUALL],
     },
     Row {
         switch: "nodes.voters",
         asked: |plan| cluster(plan.initial_members_differ(), "nodes"),
-        leave_out: |plan| plan.extras.nodes.values_mut().for_each(|own| own.voters = None),
+        leave_out: |plan| plan.cluster.overrides.values_mut().for_each(|own| own.voters = None),
         means: [Means("a node starts with its own list of voters"), ONLY_SQUALL, ONLY_SQUALL],
     },
     action!(TruncateLog, "an operator cuts off the tail of a log"),
@@ -462,8 +462,8 @@ pub(super) const ROWS: &[Row] = &[
     variation!(unchecked_transfers: true, "a leader asks its successor to campaign without bringing it up to date"),
     Row {
         switch: "rpc.serial",
-        asked: |plan| at(plan.extras.serial_calls, Place::Rpc("serial")),
-        leave_out: |plan| plan.extras.serial_calls = false,
+        asked: |plan| at(plan.cluster.rpc.serial, Place::Rpc("serial")),
+        leave_out: |plan| plan.cluster.rpc.serial = false,
         means: [
             Means("a leader waits for each follower before it serves the next"),
             Same,
@@ -472,8 +472,8 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         switch: "rpc.send_queue",
-        asked: |plan| at(plan.extras.send_queue.is_some(), Place::Rpc("send_queue")),
-        leave_out: |plan| plan.extras.send_queue = None,
+        asked: |plan| at(plan.cluster.rpc.send_queue.is_some(), Place::Rpc("send_queue")),
+        leave_out: |plan| plan.cluster.rpc.send_queue = None,
         means: [
             Means("requests to a peer are dropped while too many are open"),
             Same,
@@ -500,5 +500,5 @@ fn leave_out_stickiness(plan: &mut Plan) {
 /// Takes faults and storms out that do this.
 fn leave_out_actions(plan: &mut Plan, is_it: fn(&Action) -> bool) {
     plan.faults.retain(|fault| !is_it(&fault.action));
-    plan.retain_storms(|storm| !is_it(&storm.action));
+    plan.storms.retain(|storm| !is_it(&storm.action));
 }

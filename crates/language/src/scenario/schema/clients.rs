@@ -108,7 +108,7 @@ impl From<&Request> for plan::Request {
 }
 
 impl From<&plan::Request> for Request {
-    fn from(&plan::Request { at, node, key, reads, .. }: &plan::Request) -> Self {
+    fn from(&plan::Request { at, node, key, reads }: &plan::Request) -> Self {
         Self { at, node, key, r#do: if reads { Operation::Get } else { Operation::Put } }
     }
 }

@@ -1,9 +1,9 @@
 //! The nodes: how many, and what machines they are.
 
-use super::{Node, Raft};
+use super::Node;
 use squall_core::ids::{NodeId, NodeSet, Term};
-use squall_core::plan::{self, Breaker, Cpu, Implementation, Logs, System};
-use squall_core::replica::Bug;
+use squall_core::plan::{self, Breaker, Cpu, Disk, Implementation, Logs, Rpc, System};
+use squall_core::replica::{Bug, Options};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_describe::describe;
@@ -46,7 +46,7 @@ pub(in crate::scenario) struct Cluster {
     pub logs: Logs,
     /// The parameters of Raft.
     #[value(default = (), example = (heartbeat: "50ms"))]
-    pub raft: Raft,
+    pub raft: Options,
     /// The clocks.
     #[value(example = (drift: [0, -50000, 0, 0, 20000]))]
     pub clock: Option<Clock>,
@@ -124,58 +124,58 @@ pub(in crate::scenario) struct Clock {
 }
 
 /// The disks.
-#[describe("disk")]
-pub(in crate::scenario) struct Disk {
+#[describe("disk", of = Disk)]
+struct Disks {
     /// How long a flush takes.
     #[value(default = Uniform("500us", "2ms"))]
-    pub flush: Distribution,
+    flush: Distribution,
     /// How long the flushes of a real disk took. It replaces `flush`, except at nodes that have their own.
     #[value(example = (seconds: 86400, buckets: [(up_to: "2ms", count: 99999), (up_to: "8ms", count: 1)]))]
-    pub measured: Option<plan::MeasuredFlushes>,
+    measured: Option<plan::MeasuredFlushes>,
     /// The probability that a crash leaves part of what was not flushed, with a torn end.
     #[value(off = 0, example = 0.5, limit = "0 to 1")]
-    pub torn: Rate,
+    torn: Rate,
     /// Whether the write that fails during `DiskFull` leaves a torn end.
-    pub torn_when_full: bool,
+    torn_when_full: bool,
     /// Whether a node fails to start if its log has a torn end. Otherwise it removes that end.
-    pub refuse_torn_tail: bool,
+    refuse_torn_tail: bool,
     /// Whether a node serves nothing while it flushes, as a server with synchronous writes does.
     #[value(inherited)]
-    pub blocking: bool,
+    blocking: bool,
 }
 
 /// Calls from node to node.
-#[describe("rpc")]
-pub(in crate::scenario) struct Rpc {
+#[describe("rpc", of = Rpc)]
+struct Calls {
     /// When a call without an answer counts as failed.
     #[value(default = "150ms", range = > "0s"..)]
-    pub timeout: Duration,
+    timeout: Duration,
     /// When a leader sends only heartbeats for a while to a node that doesn't answer: no entries and no
     /// snapshots.
     #[value(without = "never", example = (window: 20))]
-    pub breaker: Option<Breaker>,
+    breaker: Option<Breaker>,
     /// Whether a leader serves one follower at a time, and waits for its answer or the `timeout` before the
     /// next.
-    pub serial: bool,
+    serial: bool,
     /// Whether a follower forwards the requests of clients and operators to its leader. Otherwise it tells
     /// them who leads.
     #[value(inherited)]
-    pub forward: bool,
+    forward: bool,
     /// How many requests to one peer may wait for their answer or `timeout`. Further ones are dropped, also
     /// heartbeats.
     #[value(without = "any number", example = 64, range = 1..=1_000_000)]
-    pub send_queue: Option<u32>,
+    send_queue: Option<u32>,
     /// Whether a node that is down refuses connections, so that calls of nodes and clients fail at once.
     /// Otherwise they time out, as forwarded requests always do in etcd.
     #[value(inherited)]
-    pub refuse_when_down: bool,
+    refuse_when_down: bool,
     /// The first and the longest wait before a node calls a peer again that was down or cut off. It doubles
     /// with each failure.
     #[value(without = "no wait", example = ("1s", "120s"), limit = "longer than 0s")]
-    pub reconnect_backoff: Option<(Duration, Duration)>,
+    reconnect_backoff: Option<(Duration, Duration)>,
     /// Whether Squall's Raft gets every message in every role, without the table of `squall access`. Other
     /// implementations always do.
-    pub skip_role_checks: bool,
+    skip_role_checks: bool,
 }
 
 /// How a receiver checks that a message is what its sender wrote.

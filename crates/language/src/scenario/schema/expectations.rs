@@ -117,8 +117,12 @@ enum Expected {
     /// both.
     #[value(example = Downtime(at_most: "2s"))]
     Downtime {
-        #[value(flat)]
-        clients: Awaited,
+        /// For which operations.
+        #[value(off = All, example = Writes, is = only_writes)]
+        of: Operations,
+        /// For which group of clients.
+        #[value(without = "all clients", example = "east")]
+        clients: Option<GroupName>,
         /// At least this long.
         #[value(example = "1s")]
         at_least: Option<Duration>,
@@ -246,21 +250,6 @@ enum Expected {
     Violates(plan::Property),
 }
 
-/// The operations that a `Downtime` counts, as the plan has them.
-struct Awaited(Option<GroupName>);
-wraps!(Awaited, Option<GroupName>);
-
-/// The operations that a `Downtime` counts.
-#[describe]
-struct AwaitedFields {
-    /// For which operations.
-    #[value(off = All, example = Writes)]
-    of: Operations,
-    /// For which group of clients.
-    #[value(without = "all clients", example = "east")]
-    clients: Option<GroupName>,
-}
-
 /// Which operations count.
 #[describe]
 enum Operations {
@@ -270,21 +259,15 @@ enum Operations {
     Writes,
 }
 
-impl Group for Awaited {
-    const ENTRIES: &'static [Entry] = AwaitedFields::ENTRIES;
-
-    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
-        let AwaitedFields { of, clients } = <AwaitedFields as Group>::read(fields, reader);
-        Self(match of {
-            Operations::All => clients,
-            Operations::Writes => Some(GroupName::writes_of(clients)),
-        })
+impl From<Operations> for bool {
+    fn from(operations: Operations) -> Self {
+        matches!(operations, Operations::Writes)
     }
+}
 
-    fn write(&self, names: &Names<'_>) -> Vec<(&'static str, Text)> {
-        let of =
-            if self.0.is_some_and(GroupName::is_only_writes) { Operations::Writes } else { Operations::All };
-        Group::write(&AwaitedFields { of, clients: self.0.and_then(GroupName::whole_group) }, names)
+impl From<bool> for Operations {
+    fn from(only_writes: bool) -> Self {
+        if only_writes { Self::Writes } else { Self::All }
     }
 }
 

@@ -45,7 +45,7 @@ impl Shape for MeasuredFlushes {
                 _ if buckets.len() > BUCKETS => {
                     (format!("there are more than {BUCKETS} buckets"), "join some of them")
                 }
-                (Some(histogram), _) => return Some(Self::new(Duration::from_secs(seconds), histogram)),
+                (Some(histogram), _) => return Some(Self { over: Duration::from_secs(seconds), histogram }),
                 (None, Some(pair)) => (
                     format!("the bucket up to {} follows the one up to {}", pair[1].up_to, pair[0].up_to),
                     "list each bucket once, the shortest first",
@@ -57,8 +57,8 @@ impl Shape for MeasuredFlushes {
     }
 
     fn stand_in() -> Self {
-        let second = Duration::from_secs(1);
-        Self::new(second, Histogram::new(vec![(Duration::from_millis(1), 1)]).expect("a bucket with a count"))
+        let histogram = Histogram::new(vec![(Duration::from_millis(1), 1)]).expect("a bucket with a count");
+        Self { over: Duration::from_secs(1), histogram }
     }
 
     fn write(&self, names: &Names<'_>) -> Text {

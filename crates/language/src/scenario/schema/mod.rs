@@ -46,19 +46,19 @@ mod triggers;
 #[cfg(test)]
 pub(super) use clients::shares;
 pub(super) use clients::{Arrival, Clients, mean_between, per_second};
-pub(super) use cluster::{Clock, Cluster, Disk, Integrity, Rpc};
+pub(super) use cluster::{Clock, Cluster, Integrity};
 pub(super) use drawn_faults::DrawnStorm;
 pub(super) use faults::{Beginning, Ending, Fault};
 pub(super) use network::{DirectedLink, Link, Network};
 pub(super) use nodes::Node;
 pub(super) use profile::{Other, Profile};
-pub(super) use raft::Raft;
+
 pub(super) use references::{NodeOrSite, Targets};
 pub(super) use sites::{Between, Site};
 pub(super) use study::{Axis, Measure, Part, Study};
 pub(super) use triggers::Storm;
 
-use squall_core::plan::{self, Expectation, Settle};
+use squall_core::plan::{self, Expectation, Premise, Settle, Strict};
 use squall_core::time::{Duration, Time};
 use squall_describe::describe;
 use std::num::NonZeroU64;
@@ -126,31 +126,31 @@ pub(super) struct Scenario {
 }
 
 /// The premise that some nodes are in a state throughout a period.
-#[describe("assume")]
-pub(super) struct Premise {
+#[describe("assume", of = Premise)]
+struct Assumed {
     /// Which nodes.
     #[value(example = [1], limit = "nodes of the cluster")]
-    pub nodes: squall_core::ids::NodeSet,
+    nodes: squall_core::ids::NodeSet,
     /// The state of each of them.
     #[value(example = Leading)]
-    pub state: plan::NodeState,
+    state: plan::NodeState,
     /// From when to when.
     #[value(example = ("1s", "2s"), limit = "begins within the run")]
-    pub during: (Time, Time),
+    during: (Time, Time),
 }
 
 /// Stricter rules. A wrong step is reported only if no other rule is broken.
-#[describe("strict")]
-pub(super) struct Strict {
+#[describe("strict", of = Strict)]
+struct StricterRules {
     /// Whether nodes may vote, lead, acknowledge, commit and answer reads only as the Raft paper allows.
-    pub steps: bool,
+    steps: bool,
     /// Whether nodes have to keep the promises of their options: timeouts, pre-vote, stickiness, transfers,
     /// changes of members and limits of flow.
-    pub options: bool,
+    options: bool,
     /// Whether the defences have to keep their contracts.
-    pub defences: bool,
+    defences: bool,
     /// Whether no fault or setting waives a safety rule, except that reads may be stale.
-    pub safety: bool,
+    safety: bool,
 }
 
 /// The origin of a scenario that `squall fuzz` found. The run doesn't depend on it.

@@ -35,7 +35,7 @@ pub(in crate::scenario) struct Network {
 }
 
 /// How messages travel: see `docs/faults.md`.
-#[describe("Transport", of = Transport, non_exhaustive)]
+#[describe("Transport", of = Transport)]
 enum Protocol {
     /// Each by itself. It may be lost, corrupted, duplicated or overtaken.
     Datagrams,

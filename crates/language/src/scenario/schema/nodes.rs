@@ -85,12 +85,17 @@ impl Node {
 
     /// Everything that it says except the drift.
     pub(in crate::scenario) fn overrides(&self) -> Overrides {
-        let mut own = Overrides::default();
-        (own.flush, own.torn, own.blocking) = (self.disk.flush, self.disk.torn, self.disk.blocking);
-        (own.cost_per_frame, own.cost_per_kib) = (self.host.cost_per_frame, self.host.cost_per_kib);
-        (own.heartbeat, own.election_timeout, own.pre_vote) =
-            (self.heartbeat, self.election_timeout, self.pre_vote);
-        (own.witness, own.voters) = (self.witness, self.voters);
-        own
+        Overrides {
+            flush: self.disk.flush,
+            torn: self.disk.torn,
+            blocking: self.disk.blocking,
+            cost_per_frame: self.host.cost_per_frame,
+            cost_per_kib: self.host.cost_per_kib,
+            heartbeat: self.heartbeat,
+            election_timeout: self.election_timeout,
+            pre_vote: self.pre_vote,
+            witness: self.witness,
+            voters: self.voters,
+        }
     }
 }

@@ -8,17 +8,8 @@ use squall_core::time::Duration;
 use squall_describe::describe;
 use std::num::NonZeroU32;
 
-/// The parameters of Raft.
-#[describe("raft")]
-pub(in crate::scenario) struct Raft {
-    #[value(flat)]
-    pub options: Options,
-    #[value(flat)]
-    pub variations: Quirks,
-}
-
 /// The ways in which Squall's Raft can imitate other implementations.
-#[describe("variations", of = Quirks, non_exhaustive)]
+#[describe("quirks", of = Quirks)]
 struct QuirkFields {
     /// The shortest and the longest time after which a candidate or pre-candidate tries again.
     #[value(without = "`election_timeout`", example = ("1s", "2s"), limit = "longer than 0s")]
@@ -86,45 +77,46 @@ struct QuirkFields {
     /// The longest lease of a leader, with `read: Lease`.
     #[value(without = "the shortest election timeout", example = "100ms", range = > "0s"..)]
     max_lease: Option<Duration>,
+    #[value(skip)]
+    is_witness: bool,
+    #[value(skip)]
+    reports_snapshots: bool,
+    #[value(skip)]
+    system: Option<replica::System>,
 }
 
-/// The same fields as [`Raft`], of which only the written ones count.
+/// The same fields as [`Options`], of which only the written ones count.
 impl Shape for Box<Tuning> {
-    const FORM: &'static str = Raft::FORM;
-    const SECTION: Option<&'static Section> = Raft::SECTION;
+    const FORM: &'static str = Options::FORM;
+    const SECTION: Option<&'static Section> = Options::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
-        let fields = reader.fields(value, Raft::ENTRIES)?;
+        let fields = reader.fields(value, Options::ENTRIES)?;
         if value.items().is_empty() {
             reader.expected("at least one setting", value, Vec::new());
         }
-        Some(tuning(fields.written(), Group::read(&fields, reader)))
+        Some(Self::new(Tuning { names: fields.written(), options: Group::read(&fields, reader) }))
     }
 
     fn stand_in() -> Self {
-        tuning(Vec::new(), Raft::stand_in())
+        Self::new(Tuning { names: Vec::new(), options: Options::stand_in() })
     }
 
     fn write(&self, names: &Names<'_>) -> Text {
-        let mut all =
-            Group::write(&Raft { options: self.options.clone(), variations: self.variations }, names);
+        let mut all = Group::write(&self.options, names);
         let field = |entry: &Entry| match all.iter().position(|(name, _)| *name == entry.name) {
             Some(place) => all.swap_remove(place),
             None if entry.rules.left_out.is_empty() => (entry.name, Text::word("None")),
             None => (entry.name, Text::word(entry.rules.left_out)),
         };
-        let changed = Raft::ENTRIES.iter().filter(|entry| self.names.contains(&entry.name));
+        let changed = Options::ENTRIES.iter().filter(|entry| self.names.contains(&entry.name));
         Text::fields("", changed.map(field).collect())
     }
 }
 
-fn tuning(names: Vec<&'static str>, raft: Raft) -> Box<Tuning> {
-    Box::new(Tuning { names, variations: raft.variations, options: raft.options })
-}
-
-/// The parameters that every implementation is given.
-#[describe("options", of = Options)]
-struct Common {
+/// The parameters of Raft.
+#[describe("raft", of = Options)]
+struct Raft {
     /// How often a leader sends to each follower.
     #[value(default = "50ms", range = > "0s".., inherited)]
     heartbeat: Duration,
@@ -164,6 +156,8 @@ struct Common {
     reads: Reads,
     #[value(flat)]
     changes: Membership,
+    #[value(flat)]
+    quirks: Quirks,
     #[value(skip)]
     bug: Option<replica::Bug>,
 }

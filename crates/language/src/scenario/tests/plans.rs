@@ -1,6 +1,7 @@
 //! Plans drawn at random, each of which can be written.
 
 use super::*;
+use squall_core::plan::{Disk, Rpc};
 
 fn duration(least: u64, most: u64) -> impl Strategy<Value = Duration> {
     let nanos =
@@ -67,7 +68,7 @@ prop_compose! {
             Some(rate) => Arrival::OpenLoop { mean: schema::mean_between(count, rate) },
             None => Arrival::ClosedLoop { think },
         };
-        Clients { count, arrival, mix, keys, value_bytes, timeout, backoff, retry_after, sessions, breaker }
+        Clients { count, mix, keys, value_bytes, retry_after, sessions, breaker, ..Clients::plain(arrival, timeout, backoff) }
     }
 }
 
@@ -281,7 +282,7 @@ fn storm(voters: u32, stop: Duration) -> impl Strategy<Value = Storm> {
         .prop_filter("lasts no time", |(.., length, _)| length.max() > Duration::ZERO)
         .prop_map(|(from, to, every, length, action)| {
             let during = (Time::from_nanos(from), Time::from_nanos(to));
-            Storm { during, every, length, action }
+            Storm { during, trigger: None, every, length, action }
         })
 }
 
@@ -399,13 +400,16 @@ prop_compose! {
             sticky: sticky || by == ReadBy::Lease,
             reads: Reads { by, at_followers: at_followers && by != ReadBy::Log, max_drift_ppm },
             changes: Changes::new(single, once_applied),
+            quirks: Default::default(),
             bug,
         };
         let nodes = voters + learners + spares;
         let drifts_ppm = if drift == 0 { Vec::new() } else { vec![drift; nodes as usize] };
         let priorities = if prefers { (1..=nodes).collect() } else { Vec::new() };
         let implementation = Implementation::Squall;
-        Cluster { implementation, voters, learners, spares, first_leader: first.map(NodeId), priorities, drifts_ppm, logs, raft, cpu, flush, torn, blocking, call_timeout, breaker, integrity }
+        let (disk, rpc) = (Disk { torn, blocking, ..Disk::plain(flush) }, Rpc { breaker, ..Rpc::plain(call_timeout) });
+        let (joiners, system, written_as, overrides) = Default::default();
+        Cluster { implementation, joiners, system, written_as, overrides, voters, learners, spares, first_leader: first.map(NodeId), priorities, drifts_ppm, logs, raft, cpu, disk, rpc, integrity }
     }
 }
 
@@ -434,7 +438,7 @@ prop_compose! {
         let found = found.map(|(version, seed, digest)| Found { version, seed, digest });
         let links = links.into_iter().map(|(from, link)| (NodeId(from), NodeId(from + 1), link)).collect();
         let clients_links = Link { duplicate: Rate::ZERO, ..to_clients };
-        let network = Network { default, links, clients: clients_links };
+        let network = Network { transport: Default::default(), default, links, clients: clients_links };
         let from = Time::ZERO + half(duration);
         let core = [Core::All, Core::Random, Core::Nodes((1..=cluster.voters).map(NodeId).collect())][core];
         let settle = settles.then_some(Settle { from, core, quiet: Duration::from_nanos(quiet) });
@@ -444,7 +448,7 @@ prop_compose! {
         let clients = Some(clients);
         Plan {
             name, about, seed, duration, events, cluster, network, clients, names, faults, storms, settle, expectations, found,
-            extras: Default::default(),
+            premises: Vec::new(), allows_data_loss: false, demand: None, strict: Default::default(), passes_untested: false,
         }
     }
 }

@@ -9,7 +9,7 @@ use squall_core::plan::Plan;
 /// express: it stands for that system's library, and follows its own rules. Warns of those that the scenario
 /// gives itself.
 pub(super) fn leave_to_library(plan: &mut Plan, notes: &mut Notes<'_>) {
-    if plan.extras.system.is_none() {
+    if plan.cluster.system.is_none() {
         return;
     }
     let raft = CLUSTER.field("raft");

@@ -1,18 +1,23 @@
 //! The nodes: how many, their Raft, clocks and first logs.
 
-use super::{MOST_DRIFT, hosts, logs, node};
+use super::{MOST_DRIFT, hosts, logs, node, quirks, single_nodes};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLUSTER, FAULTS, NETWORK, Path, STORM};
 use crate::scenario::plain_values::MOST_NODES;
 use crate::scenario::schema;
 use crate::scenario::schema::Integrity;
 use squall_core::ids::NodeId;
-use squall_core::plan::{self, Action, Cluster, Cpu, Expectation, Extras, Network, Plan, Property};
+use squall_core::plan::{self, Action, Cluster, Cpu, Expectation, Network, Plan, Property};
 use squall_core::replica::{Options, ReadBy};
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
 
 pub(super) fn cluster(mut cluster: schema::Cluster, notes: &mut Notes<'_>) -> Cluster {
+    let overrides = single_nodes::overrides(&cluster, notes);
+    let joiners = single_nodes::joiners(&cluster, notes);
+    let backoff = cluster.rpc.reconnect_backoff;
+    quirks::check_waits(&CLUSTER.field("rpc").field("reconnect_backoff"), "a node", backoff, notes);
+
     let nodes = cluster.size();
     if nodes > MOST_NODES {
         let field = if cluster.spares > 0 { "spares" } else { "learners" };
@@ -45,7 +50,7 @@ pub(super) fn cluster(mut cluster: schema::Cluster, notes: &mut Notes<'_>) -> Cl
     }
     first_leader(&cluster, notes);
     logs::check(&CLUSTER.field("logs"), &cluster.logs, cluster.voters, notes);
-    check_raft(&CLUSTER.field("raft"), &cluster.raft.options, notes);
+    check_raft(&CLUSTER.field("raft"), &cluster.raft, notes);
     let may_wait = |own: plan::Overrides| {
         own.cost_per_frame.or(own.cost_per_kib).is_some() || own.blocking == Some(true)
     };
@@ -55,17 +60,18 @@ pub(super) fn cluster(mut cluster: schema::Cluster, notes: &mut Notes<'_>) -> Cl
         voters: cluster.voters,
         learners: cluster.learners,
         spares: cluster.spares,
+        joiners,
+        system: cluster.like,
+        written_as: cluster.written_as,
         first_leader: cluster.first_leader,
         priorities: cluster.priorities,
         drifts_ppm: drifts,
         logs: cluster.logs,
-        raft: Options { bug: cluster.bug, ..cluster.raft.options },
+        raft: Options { bug: cluster.bug, ..cluster.raft },
         cpu: cluster.host.unwrap_or(Cpu::FREE),
-        flush: cluster.disk.flush,
-        torn: cluster.disk.torn,
-        blocking: cluster.disk.blocking,
-        call_timeout: cluster.rpc.timeout,
-        breaker: cluster.rpc.breaker,
+        disk: cluster.disk,
+        overrides,
+        rpc: cluster.rpc,
         integrity,
     };
     hosts::doubtful(&CLUSTER.field("host"), &cluster, some_wait, notes);
@@ -161,16 +167,16 @@ pub(super) fn check_raft(path: &Path<'_>, raft: &Options, notes: &mut Notes<'_>)
 }
 
 /// Warns of a timer shorter than what it waits for: a round trip at its slowest and a flush.
-pub(super) fn election_margin(cluster: &Cluster, extras: &Extras, network: &Network, notes: &mut Notes<'_>) {
+pub(super) fn election_margin(cluster: &Cluster, network: &Network, notes: &mut Notes<'_>) {
     let with_flush =
         |flush: Distribution| network.default.latency.max().saturating_mul(2).saturating_add(flush.max());
-    let (least, slowest) = (cluster.raft.election_timeout.0, with_flush(cluster.flush));
+    let (least, slowest) = (cluster.raft.election_timeout.0, with_flush(cluster.disk.flush));
 
     // The cluster's values mean nothing if every node has better ones of its own.
     let has_margin = |id| {
-        extras.nodes.get(&NodeId(id)).is_some_and(|own| {
+        cluster.overrides.get(&NodeId(id)).is_some_and(|own| {
             own.election_timeout.map_or(least, |(least, _)| least)
-                > with_flush(own.flush.unwrap_or(cluster.flush))
+                > with_flush(own.flush.unwrap_or(cluster.disk.flush))
         })
     };
     if least <= slowest && !(1..=cluster.nodes()).all(has_margin) {
@@ -181,7 +187,7 @@ pub(super) fn election_margin(cluster: &Cluster, extras: &Extras, network: &Netw
         let (raft, link, disk) = (CLUSTER.field("raft"), NETWORK.field("default"), CLUSTER.field("disk"));
         let (timeout, latency, flush) =
             (raft.field("election_timeout"), link.field("latency"), disk.field("flush"));
-        let is_disk = cluster.flush.max() > network.default.latency.max().saturating_mul(2);
+        let is_disk = cluster.disk.flush.max() > network.default.latency.max().saturating_mul(2);
         notes.warn(notes.first_written([&timeout, if is_disk { &flush } else { &latency }]), message, help);
     }
 }
@@ -189,7 +195,7 @@ pub(super) fn election_margin(cluster: &Cluster, extras: &Extras, network: &Netw
 /// Warns of votes without the log check, unless the scenario expects them to break a rule.
 pub(super) fn doubtful_votes(plan: &Plan, notes: &mut Notes<'_>) {
     let is_expected = plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_)));
-    if plan.extras.raft.vote_ignores_logs && !is_expected {
+    if plan.cluster.raft.quirks.vote_ignores_logs && !is_expected {
         let message = "votes without the log check can elect a leader that lacks acknowledged writes";
         let help = "write `vote_ignores_logs: false`, or expect it: `Violates(AcknowledgedWrites)`";
         notes.warn(&CLUSTER.field("raft").field("vote_ignores_logs"), message, help);
@@ -233,7 +239,7 @@ pub(super) fn doubtful_reads(plan: &Plan, written: &[schema::Node], notes: &mut 
 /// Calls `note` with the path of the first election timeout that differs from the cluster's.
 fn at_other_timeout(plan: &Plan, written: &[schema::Node], note: &mut dyn FnMut(&Path<'_>)) {
     let differs = |timeout: (Duration, Duration)| timeout.0 != plan.cluster.raft.election_timeout.0;
-    let tunes = |action: &Action| matches!(action, Action::Configure { raft, .. } if differs(plan.tuned(raft).0.election_timeout));
+    let tunes = |action: &Action| matches!(action, Action::Configure { raft, .. } if differs(plan.tuned(raft).election_timeout));
     let node = written.iter().position(|own| own.overrides().election_timeout.is_some_and(differs));
     let fault = plan.faults.iter().position(|fault| tunes(&fault.action)).map(|place| FAULTS.item(place));
     let storm = plan.storms.iter().position(|storm| tunes(&storm.action)).map(|place| STORM.item(place));

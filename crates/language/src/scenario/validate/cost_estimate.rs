@@ -142,8 +142,10 @@ impl Load {
         let rounds = if raft.announce_commits { 2.0 } else { 1.0 };
         let operation = rounds * round + 4.0;
         let heartbeat = plan.all_options().map(|it| it.heartbeat).min().unwrap_or(raft.heartbeat);
-        let timeouts =
-            plan.all_options().map(|it| it.election_timeout).chain(plan.extras.raft.candidate_timeout);
+        let timeouts = plan
+            .all_options()
+            .map(|it| it.election_timeout)
+            .chain(plan.cluster.raft.quirks.candidate_timeout);
         let heartbeats = round / heartbeat.as_secs_f64();
         let elections = nodes * round / timeouts.min().unwrap_or(raft.election_timeout).0.as_secs_f64();
         let (requests, flooded_bytes) = floods(plan);
@@ -169,7 +171,7 @@ impl Load {
         // An entry counts towards the next snapshot with its size in a message.
         let counted = (entry / 2.0 - ENTRY_OVERHEAD / 3.0).max(1.0);
         let snapshots = self.entries * (counted / every).min(1.0);
-        let trailing = plan.extras.raft.trailing_bytes.map_or(0.0, f64::from);
+        let trailing = plan.cluster.raft.quirks.trailing_bytes.map_or(0.0, f64::from);
         Some((snapshots, (2.0 * every.max(counted) + trailing) * entry / counted))
     }
 
@@ -349,7 +351,7 @@ fn tries(plan: &Plan) -> f64 {
         let most = (clients.timeout.as_secs_f64() / wait.as_secs_f64()).floor();
         let trips = 2.0 * (mean(&link.latency) + mean(&plan.network.default.latency)).as_secs_f64();
         let answered = (1.0 - link.loss.as_f64()).powi(2);
-        if trips + mean(&plan.cluster.flush).as_secs_f64() >= wait.as_secs_f64() {
+        if trips + mean(&plan.cluster.disk.flush).as_secs_f64() >= wait.as_secs_f64() {
             most
         } else {
             (1.0 / answered).min(most)
@@ -369,7 +371,7 @@ fn operations_per_second(plan: &Plan) -> f64 {
             think.as_secs_f64()
                 + 2.0 * plan.network.clients.latency.min().as_secs_f64()
                 + trips * plan.network.default.latency.min().as_secs_f64()
-                + plan.cluster.flush.min().as_secs_f64()
+                + plan.cluster.disk.flush.min().as_secs_f64()
         }
     };
     if cycle > 0.0 { f64::from(clients.count) / cycle } else { 0.0 }

@@ -120,7 +120,7 @@ impl Check<'_> {
                 "count `SnapshotInstalled`",
             );
         }
-        let groups = &self.plan.extras.groups;
+        let groups = self.plan.groups();
         if let Some(name) = expectation.group().filter(|name| groups.iter().all(|it| it.name != *name))
             && !notes.are_in_part()
         {

@@ -13,7 +13,7 @@ use squall_core::time::{Duration, Time};
 /// `some_wait` says that messages wait at single nodes.
 pub(super) fn doubtful(path: &Path<'_>, cluster: &Cluster, some_wait: bool, notes: &mut Notes<'_>) {
     let cpu = cluster.cpu;
-    if !cpu.costs() && !cluster.blocking && !some_wait {
+    if !cpu.costs() && !cluster.disk.blocking && !some_wait {
         for field in ["inbox", "when_full", "lanes"] {
             let path = path.field(field);
             if notes.is_written(&path) {
@@ -78,7 +78,7 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
             notes.warn(&path.field("do"), "the node gets its own disk, so it only crashes", help);
         }
         Action::Configure { ref raft, .. } => {
-            let (action, (mut options, variations)) = (path.field("do"), plan.tuned(raft));
+            let (action, mut options) = (path.field("do"), plan.tuned(raft));
 
             // Timers that don't fit those of the cluster may fit those that earlier faults have set.
             if let Some(place) = place.filter(|_| options.election_timeout.0 <= options.heartbeat) {
@@ -90,12 +90,7 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
                 notes.error(&action.field("raft").field(name), message, "set it in `cluster.raft`");
             }
             super::cluster::check_raft(&action.field("raft"), &options, notes);
-            super::extras::check_variations(
-                &action.field("raft"),
-                (&options, &variations),
-                plan.takes_snapshots(),
-                notes,
-            );
+            super::quirks::check(&action.field("raft"), &options, plan.takes_snapshots(), notes);
         }
         Action::RotIn { part: DiskPart::Snapshot, .. } if !plan.takes_snapshots() => {
             let help = "let them take some, for example `raft: (snapshot_every: 10000)`";
@@ -132,10 +127,10 @@ fn timers_during(plan: &Plan, place: usize, setting: &Setting<'_>) -> (Duration,
     }
     earlier.sort_shared_by_key(|(from, _)| *from);
 
-    let (mut options, mut variations) = (plan.cluster.raft.clone(), plan.extras.raft);
+    let mut options = plan.cluster.raft.clone();
     for fault in earlier.into_iter().map(|(_, other)| other).chain([fault]) {
         if let Action::Configure { raft, .. } = &fault.action {
-            raft.apply(&mut options, &mut variations);
+            raft.apply(&mut options);
         }
     }
     (options.heartbeat, options.election_timeout)
@@ -166,13 +161,15 @@ fn configures_all_of(first: &Fault, second: &Fault, setting: &Setting<'_>) -> bo
 
 /// Notes a restart loop that is expected of nodes that can't start.
 fn check_restart_loop(plan: &Plan, notes: &mut Notes<'_>) {
-    let storm_on = |event| plan.extras.storm_triggers.iter().find(|(_, it)| it.event == event);
-    if let (Some((place, _)), None) = (storm_on(Trigger::NodeRestarted), storm_on(Trigger::NodeStopped))
+    let storm_on = |event| {
+        plan.storms.iter().position(|storm| storm.trigger.is_some_and(|trigger| trigger.event == event))
+    };
+    if let (Some(place), None) = (storm_on(Trigger::NodeRestarted), storm_on(Trigger::NodeStopped))
         && plan.actions().any(|it| matches!(it, Action::Rot(_) | Action::RotIn { .. }))
         && plan.expectations.iter().any(|it| it.event() == Some(Event::NodeRestarted))
     {
         notes.warn(
-            &STORM.item(*place as usize).field("on"),
+            &STORM.item(place).field("on"),
             "a node with a rotten disk fails to start, which is not `NodeRestarted`",
             "to repeat and count its attempts, write `NodeStopped`",
         );

@@ -1,17 +1,56 @@
 //! The load: who begins which operations when.
 
+use super::{node, node_set};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::CLIENTS;
 use crate::scenario::plain_values::LONGEST;
 use crate::scenario::schema;
 use crate::scenario::schema::mean_between;
 use squall_core::plan::{Arrival, Clients, Expectation, GroupName, Plan, Property, Sessions};
+use squall_core::time::{Duration, Time};
+use std::collections::BTreeMap;
 
 /// Default number of sessions kept. A client that asks again for a session leaves one behind, so this is far
 /// more than most scenarios have clients.
 const USUAL_SESSIONS: u32 = 10_000;
 
-pub(super) fn clients(clients: schema::Clients, notes: &mut Notes<'_>) -> Clients {
+pub(super) fn clients(clients: schema::Clients, nodes: u32, run: Duration, notes: &mut Notes<'_>) -> Clients {
+    let own_links = clients.own_links.unwrap_or_default();
+    check_groups(&clients, nodes, notes);
+    node_set(&CLIENTS.field("own_links"), own_links, nodes, notes);
+    check_requests(&clients, nodes, run, notes);
+    if clients.start > Time::ZERO && clients.start >= Time::ZERO + run {
+        let message = format!("the clients start at {}, but the run ends at {run}", clients.start);
+        notes.error(&CLIENTS.field("start"), message, "let them start earlier, or lengthen `duration`");
+    }
+    check_retries(&clients, notes);
+
+    Clients {
+        count: clients.count,
+        start: clients.start,
+        arrival: arrival(&clients, notes),
+        only_requests: matches!(clients.arrival, schema::Arrival::Scripted),
+        mix: clients.mix,
+        deletes: clients.deletes,
+        keys: clients.keys,
+        value_bytes: clients.value_bytes,
+        timeout: clients.timeout,
+        deadline: clients.deadline,
+        backoff: clients.backoff,
+        retry_after: clients.retry_after,
+        leave_busy: clients.leave_busy,
+        discover_members: clients.discover_members,
+        sessions: clients
+            .sessions
+            .then_some(Sessions { most: clients.most_sessions.unwrap_or(USUAL_SESSIONS) }),
+        breaker: clients.breaker,
+        groups: clients.groups,
+        own_links,
+        requests: clients.requests.iter().map(Into::into).collect(),
+    }
+}
+
+fn check_retries(clients: &schema::Clients, notes: &mut Notes<'_>) {
     let backoff = clients.backoff;
     if backoff.base > backoff.cap {
         let message = format!("the first wait, {}, is above the longest, {}", backoff.base, backoff.cap);
@@ -25,7 +64,10 @@ pub(super) fn clients(clients: schema::Clients, notes: &mut Notes<'_>) -> Client
         let help = "add `sessions: true`, or remove it";
         notes.warn(&CLIENTS.field("most_sessions"), "there are no sessions to keep", help);
     }
-    let arrival = match clients.arrival {
+}
+
+fn arrival(clients: &schema::Clients, notes: &mut Notes<'_>) -> Arrival {
+    match clients.arrival {
         schema::Arrival::OpenLoop { rate } => {
             let mean = mean_between(clients.count, rate);
             if mean > LONGEST && rate > 0.0 {
@@ -37,20 +79,45 @@ pub(super) fn clients(clients: schema::Clients, notes: &mut Notes<'_>) -> Client
         }
         schema::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
         schema::Arrival::Scripted => Arrival::OpenLoop { mean: LONGEST },
-    };
-    Clients {
-        count: clients.count,
-        arrival,
-        mix: clients.mix,
-        keys: clients.keys,
-        value_bytes: clients.value_bytes,
-        timeout: clients.timeout,
-        backoff,
-        retry_after: clients.retry_after,
-        sessions: clients
-            .sessions
-            .then_some(Sessions { most: clients.most_sessions.unwrap_or(USUAL_SESSIONS) }),
-        breaker: clients.breaker,
+    }
+}
+
+fn check_groups(clients: &schema::Clients, nodes: u32, notes: &mut Notes<'_>) {
+    let grouped: u64 = clients.groups.iter().map(|group| u64::from(group.count)).sum();
+    if grouped > u64::from(clients.count) {
+        let message = format!("the groups have {grouped} clients, but `count` is {}", clients.count);
+        notes.error(
+            &CLIENTS.field("count"),
+            message,
+            format!("it counts all clients: write `count: {grouped}`"),
+        );
+    }
+    let (path, mut names) = (CLIENTS.field("groups"), BTreeMap::new());
+    for (place, group) in clients.groups.iter().enumerate() {
+        let path = path.item(place);
+        if names.insert(group.name.as_str(), place).is_some() {
+            notes.error(&path.field("name"), "another group has this name", "give each group its own");
+        }
+        node_set(&path.field("nodes"), group.nodes.unwrap_or_default(), nodes, notes);
+        if let Some(beside) = group.beside {
+            node(&path.field("beside"), beside, nodes, notes);
+        }
+    }
+}
+
+fn check_requests(clients: &schema::Clients, nodes: u32, run: Duration, notes: &mut Notes<'_>) {
+    let (path, keys) = (CLIENTS.field("requests"), clients.keys);
+    for (place, request) in clients.requests.iter().enumerate() {
+        let path = path.item(place);
+        node(&path.field("node"), request.node, nodes, notes);
+        if request.key >= keys {
+            let message = format!("there is no key {}: keys count from 0, and `keys` is {keys}", request.key);
+            notes.error(&path.field("key"), message, "name a lower one, or raise `keys`");
+        }
+        if request.at >= Time::ZERO + run {
+            let message = format!("the request is due at {}, but the run ends at {run}", request.at);
+            notes.warn(&path.field("at"), message, "send it earlier, or lengthen `duration`");
+        }
     }
 }
 
@@ -68,15 +135,14 @@ pub(super) fn doubtful_retries(plan: &Plan, notes: &mut Notes<'_>) {
 /// Whether the clients of the `named` group, or else all clients, exist and never write.
 pub(super) fn only_read(plan: &Plan, named: Option<GroupName>) -> bool {
     let Some(clients) = &plan.clients else { return false };
-    let extras = &plan.extras;
 
-    let groups = extras.groups.iter().filter(|group| named.is_none_or(|name| name == group.name));
+    let groups = clients.groups.iter().filter(|group| named.is_none_or(|name| name == group.name));
     let mut mixes: Vec<_> = groups.map(|group| group.mix.unwrap_or(clients.mix)).collect();
-    if named.is_none() && extras.grouped_clients().count() < clients.count as usize {
+    if named.is_none() && plan.grouped_clients().count() < clients.count as usize {
         mixes.push(clients.mix);
     }
 
     // A group that does not exist has no mix, and an error of its own.
-    let has_scripted_write = extras.requests.iter().any(|request| !request.reads);
+    let has_scripted_write = clients.requests.iter().any(|request| !request.reads);
     !has_scripted_write && !mixes.is_empty() && mixes.iter().all(|mix| mix.put == 0 && mix.cas == 0)
 }

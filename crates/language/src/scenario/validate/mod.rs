@@ -9,7 +9,7 @@ mod doubtful_changes;
 mod drifts;
 mod duplicate_faults;
 mod expectations;
-mod extras;
+
 mod faults;
 mod hosts;
 mod lacks;
@@ -23,9 +23,11 @@ mod overlaps;
 mod possible;
 mod premises;
 mod profile;
+mod quirks;
 mod real_timers;
 mod setting;
 mod settle;
+mod single_nodes;
 mod sites;
 mod storms;
 mod targets;
@@ -41,11 +43,11 @@ pub(super) use profile::profile;
 pub use real_timers::RefusedTimers;
 
 use super::notes::Notes;
-use super::path::{FAULTS, Path};
+use super::path::{CLUSTER, FAULTS, Path};
 use super::schema::Scenario;
 use setting::Setting;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Fault, Implementation, Plan};
+use squall_core::plan::{Action, Fault, Implementation, Plan};
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
 
@@ -67,15 +69,20 @@ pub(super) fn plan(
     about(&scenario.about, notes);
     prose("demand", scenario.demand.as_deref().unwrap_or_default(), notes);
     sites::check(&mut scenario, notes);
-    let mut extras = extras::extras(&scenario, notes);
-    let single_nodes = scenario.cluster.nodes.clone();
+    let mut actions =
+        scenario.faults.iter().map(|fault| &fault.r#do).chain(scenario.storm.iter().map(|storm| &storm.r#do));
+    let orders_snapshots = actions.any(|action| matches!(action, Action::TakeSnapshot(_)));
+    quirks::check(&CLUSTER.field("raft"), &scenario.cluster.raft, orders_snapshots, notes);
+
+    let written_nodes = scenario.cluster.nodes.clone();
     let mut cluster = cluster::cluster(scenario.cluster, notes);
     cluster.implementation = implementation.unwrap_or(cluster.implementation);
     let mut names = names::names(&scenario.names, &cluster, notes);
     names.extend(sites::names(&scenario.network.sites, notes));
     let network = network::network(&scenario.network, cluster.nodes(), notes);
-    cluster::election_margin(&cluster, &extras, &network, notes);
-    let clients = scenario.clients.map(|clients| load::clients(clients, notes));
+    cluster::election_margin(&cluster, &network, notes);
+    let clients =
+        scenario.clients.map(|clients| load::clients(clients, cluster.nodes(), scenario.duration, notes));
     network::duplicates(&network, clients.as_ref(), notes);
     let settle = settle::settle(scenario.settle, scenario.duration, cluster.nodes(), notes);
     let setting = Setting {
@@ -90,9 +97,9 @@ pub(super) fn plan(
     let mut faults: Vec<Fault> = scenario.faults.into_iter().map(fault).collect();
     faults::check(&mut faults, &setting, notes);
     overlaps::check(&faults, &may_overlap, &setting, notes);
-    let storms = storms::storms(scenario.storm, &mut extras, &setting, notes);
-    extras.demand.clone_from(&scenario.demand);
-    extras.premises = premises::premises(&scenario.assume, &setting, notes);
+    let storms = storms::storms(scenario.storm, &setting, notes);
+
+    premises::check(&scenario.assume, &setting, notes);
     let mut plan = Plan {
         name: scenario.name,
         about: scenario.about,
@@ -105,10 +112,14 @@ pub(super) fn plan(
         faults,
         storms,
         settle,
+        premises: scenario.assume,
+        allows_data_loss: scenario.allow_data_loss,
         expectations: scenario.expect,
+        demand: scenario.demand,
+        strict: scenario.strict,
         names,
         found: scenario.found,
-        extras,
+        passes_untested: false,
     };
     adapters::leave_to_library(&mut plan, notes);
     if !notes.are_in_part() {
@@ -125,7 +136,7 @@ pub(super) fn plan(
     expectations::check(&plan, notes);
     doubtful_changes::leader_all_along(&plan, notes);
     cluster::doubtful_votes(&plan, notes);
-    cluster::doubtful_reads(&plan, &single_nodes, notes);
+    cluster::doubtful_reads(&plan, &written_nodes, notes);
     load::doubtful_retries(&plan, notes);
     if !notes.are_in_part() {
         adapters::check(&plan, implementation.is_some(), notes);

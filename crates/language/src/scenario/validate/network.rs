@@ -33,7 +33,7 @@ pub(super) fn network(network: &schema::Network, nodes: u32, notes: &mut Notes<'
 
     let links = between.into_iter().filter(is_usual).chain(exceptions);
     let links = links.map(|(from, to, own)| (from, to, link(own, &default))).collect();
-    Network { links, clients: link(&network.clients, &at_once), default }
+    Network { transport: network.transport, links, clients: link(&network.clients, &at_once), default }
 }
 
 /// The links between nodes that `network.links` describes. An item for two nodes overrides one for a site.
@@ -121,7 +121,7 @@ pub(super) fn duplicates(network: &Network, clients: Option<&Clients>, notes: &m
 
 /// Warns if single messages of a real system are lost or corrupted, unless the author has asked for that.
 pub(super) fn missing_tcp(plan: &Plan, notes: &mut Notes<'_>) {
-    let Some(system) = plan.extras.system else { return };
+    let Some(system) = plan.cluster.system else { return };
     let is_chosen = notes.is_written(&NETWORK.field("transport")) || plan.found.is_some();
     let damages = |action: &Action| matches!(action, Action::Lose { .. } | Action::Corrupt { .. });
 

@@ -19,7 +19,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
     let load =
         unless(clients.is_some(), "there are no clients", "add a load, for example `clients: (count: 4)`");
     let others = unless(cluster.nodes() > 1, "a single node sends no messages", "ask for more `voters`");
-    let group_reads = plan.extras.groups.iter().filter_map(|it| it.mix).any(|mix| mix.get > 0);
+    let group_reads = plan.groups().iter().filter_map(|it| it.mix).any(|mix| mix.get > 0);
     let reads = load.or(unless(
         has(|it| it.mix.get > 0) || group_reads,
         "clients read nothing",
@@ -87,7 +87,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "let them: `raft: (sticky: true, read: Lease)`",
         )),
         Event::LocalRead => reads.or(unless(
-            raft.reads.by == ReadBy::Local || plan.extras.has_local_readers(),
+            raft.reads.by == ReadBy::Local || plan.has_local_readers(),
             "nodes ask before they answer reads",
             "write `raft: (read: Local)`",
         )),
@@ -112,9 +112,9 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "clients may retry without end",
             "give them a budget: `clients: (backoff: (budget: ()))`",
         )),
-        Event::FrameShed if plan.extras.send_queue.is_some() => None,
+        Event::FrameShed if plan.cluster.rpc.send_queue.is_some() => None,
         Event::BreakerOpened | Event::ProbeFailed | Event::ProbeSucceeded | Event::FrameShed => unless(
-            cluster.breaker.is_some() || has(|it| it.breaker.is_some()),
+            cluster.rpc.breaker.is_some() || has(|it| it.breaker.is_some()),
             "there are no circuit breakers",
             "add some: `clients: (breaker: ())`",
         ),
@@ -123,11 +123,11 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "messages cost nothing, so none waits in an inbox",
             "let them cost something, for example `cluster: (host: (cost_per_frame: \"20us\"))`",
         ),
-        Event::TornTailCut if plan.extras.refuse_torn_tail => Some((
+        Event::TornTailCut if plan.cluster.disk.refuse_torn_tail => Some((
             "nodes don't start with a torn write",
             "expect `NodeStopped`, or remove `refuse_torn_tail`",
         )),
-        Event::TornTailCut if plan.extras.torn_when_full => None,
+        Event::TornTailCut if plan.cluster.disk.torn_when_full => None,
         Event::TornTailCut => unless(
             plan.machines().any(|machine| machine.torn != Rate::ZERO),
             "crashes leave no torn writes",

@@ -4,18 +4,14 @@ use super::setting::Setting;
 use super::triggers::check_count;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use crate::scenario::schema;
+
 use squall_core::plan::Premise;
 use squall_core::time::Time;
 
-pub(super) fn premises(
-    written: &[schema::Premise],
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) -> Vec<Premise> {
+pub(super) fn check(premises: &[Premise], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     let list = Path::Root.field("assume");
-    let mut premises = Vec::new();
-    for (place, &schema::Premise { nodes, state, during }) in written.iter().enumerate() {
+
+    for (place, &Premise { nodes, state, during }) in premises.iter().enumerate() {
         let path = list.item(place);
         check_count(&path, (state, Some(nodes)), (None, None), setting, notes);
 
@@ -27,7 +23,5 @@ pub(super) fn premises(
             let message = format!("the period begins at {from}, but the run ends at {}", setting.run);
             notes.error(&path.field("during"), message, "let it begin earlier, or lengthen `duration`");
         }
-        premises.extend(Premise::about(nodes, state, during));
     }
-    premises
 }

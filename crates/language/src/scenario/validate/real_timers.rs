@@ -48,7 +48,7 @@ impl RefusedTimers {
 
     /// Checks the timers of each node, if the plan imitates a system.
     pub fn of_plan(plan: &Plan) -> Option<Self> {
-        let system = plan.extras.system?;
+        let system = plan.cluster.system?;
         plan.machines().find_map(|node| Self::of(system, node.raft.heartbeat, node.raft.election_timeout.0))
     }
 }

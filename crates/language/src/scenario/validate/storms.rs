@@ -7,22 +7,17 @@ use super::{SHORTEST_MEAN, mean};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{Path, STORM};
 use crate::scenario::schema;
-use squall_core::plan::{Extras, Storm};
+use squall_core::plan::Storm;
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 
-/// The storms, in the order of the file. Their triggers go into `extras`.
-pub(super) fn storms(
-    storms: Vec<schema::Storm>,
-    extras: &mut Extras,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) -> Vec<Storm> {
+/// The storms, in the order of the file.
+pub(super) fn storms(storms: Vec<schema::Storm>, setting: &Setting<'_>, notes: &mut Notes<'_>) -> Vec<Storm> {
     let mut read = Vec::with_capacity(storms.len());
     for (i, storm) in storms.into_iter().enumerate() {
         let path = STORM.item(i);
         let during = during(&path.field("during"), storm.during, setting, notes);
-        extras.storm_triggers.extend(storm_trigger(&path, &storm, setting, notes).map(|it| (i as u32, it)));
+        let trigger = storm_trigger(&path, &storm, setting, notes);
         let is_read = notes.is_clean() || !(notes.is_unread(&path) || notes.is_written(&path.field("every")));
         if storm.every.is_none() && storm.on.is_none() && is_read {
             let help = "add a time or an event, for example `every: Exponential(mean: \"10s\")` or `on: LeaderElected`";
@@ -48,7 +43,7 @@ pub(super) fn storms(
             notes.error(&path.field("for"), "these faults last no time at all", help);
         }
         check_action(&path.field("do"), &storm.r#do, setting, notes);
-        read.push(Storm { during, every, length, action: storm.r#do });
+        read.push(Storm { during, trigger, every, length, action: storm.r#do });
     }
     read
 }

@@ -1,14 +1,16 @@
 //! The most expensive plans of a profile, so that a profile is refused if some of its runs would take too
 //! long.
 
+use squall_core::ids::NodeSet;
 use squall_core::plan::{
-    Arrival, Backoff, Chance, Clients, Cluster, ClusterRanges, Cpu, End, Fault, FaultRanges, Implementation,
-    Integrity, Jitter, Link, Logs, Network, Plan, Profile, SessionRanges, Sessions, Start, Storm,
-    StormRanges,
+    Arrival, Backoff, Chance, Clients, Cluster, ClusterRanges, Cpu, Disk, End, Fault, FaultRanges,
+    Implementation, Integrity, Jitter, Link, Logs, Network, Plan, Profile, Rpc, SessionRanges, Sessions,
+    Start, Storm, StormRanges, Strict, Transport,
 };
-use squall_core::replica::{Changes, Flow, Options, Reads};
+use squall_core::replica::{Changes, Flow, Options, Quirks, Reads};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
+use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 /// Plans of which at least one takes as long as any that can be drawn: with the fewest and the most nodes,
@@ -23,6 +25,14 @@ pub(super) fn plans(profile: &Profile) -> Vec<Plan> {
             continue;
         };
         let waits = load.closed_loop != Rate::ZERO;
+        let backoff = Backoff {
+            base: if load.restraint == Rate::ZERO { Duration::from_millis(20) } else { SOONEST },
+            cap: Duration::from_secs(2),
+            jitter: Jitter::Full,
+            after_silence: false,
+            attempts: None,
+            budget: None,
+        };
         for timeout in [load.timeout.least, load.timeout.most] {
             let per_client = u64::from(load.count.most) * 1_000_000_000_000;
             let mean = Duration::from_nanos(per_client / u64::from(load.rate_milli.most));
@@ -31,26 +41,16 @@ pub(super) fn plans(profile: &Profile) -> Vec<Plan> {
             for arrival in [open, closed].into_iter().flatten() {
                 let clients = Clients {
                     count: load.count.most,
-                    arrival,
                     mix: load.mix,
                     keys: load.keys.most,
                     value_bytes: load.value_bytes.most,
-                    timeout,
-                    backoff: Backoff {
-                        base: if load.restraint == Rate::ZERO { Duration::from_millis(20) } else { SOONEST },
-                        cap: Duration::from_secs(2),
-                        jitter: Jitter::Full,
-                        after_silence: false,
-                        attempts: None,
-                        budget: None,
-                    },
                     retry_after: load
                         .sessions
                         .as_ref()
                         .filter(|it| it.retries != Rate::ZERO)
                         .map(|it| it.retry_after.least),
                     sessions: load.sessions.as_ref().map(|it| Sessions { most: it.most.most }),
-                    breaker: None,
+                    ..Clients::plain(arrival, timeout, backoff)
                 };
                 plans.push(plan(profile, voters, Some(clients)));
             }
@@ -81,6 +81,7 @@ fn raft(cluster: &ClusterRanges) -> Options {
         changes: Changes::default(),
         flow: Flow::default(),
         reads: Reads::default(),
+        quirks: Quirks::default(),
         bug: None,
     }
 }
@@ -89,6 +90,7 @@ fn plan(profile: &Profile, voters: u32, clients: Option<Clients>) -> Plan {
     let cluster = &profile.cluster;
     let storm = |storm: &StormRanges| Storm {
         during: (Time::ZERO, profile.settle.from),
+        trigger: None,
         every: Distribution::Constant(storm.every.least),
         length: Distribution::Constant(storm.length.most),
         action: storm.action.clone(),
@@ -113,17 +115,18 @@ fn plan(profile: &Profile, voters: u32, clients: Option<Clients>) -> Plan {
             voters,
             learners: cluster.changes.map_or(0, |changes| changes.learners.most),
             spares: cluster.changes.map_or(0, |changes| changes.spares.most),
+            joiners: NodeSet::EMPTY,
+            system: None,
+            written_as: Vec::new(),
             first_leader: None,
             priorities: Vec::new(),
             drifts_ppm: Vec::new(),
             logs: Logs::Same,
             raft: raft(cluster),
             cpu: Cpu::FREE,
-            flush: Distribution::Constant(cluster.flush.least),
-            torn: Rate::ZERO,
-            blocking: false,
-            call_timeout: Duration::from_millis(150),
-            breaker: None,
+            disk: Disk::plain(Distribution::Constant(cluster.flush.least)),
+            overrides: BTreeMap::new(),
+            rpc: Rpc::plain(Duration::from_millis(150)),
             integrity: Integrity::Crc32c,
         },
         network: network(profile),
@@ -132,9 +135,13 @@ fn plan(profile: &Profile, voters: u32, clients: Option<Clients>) -> Plan {
         faults: profile.faults.iter().map(fault).collect(),
         storms: profile.storms.iter().map(storm).collect(),
         settle: Some(profile.settle),
+        premises: Vec::new(),
+        allows_data_loss: false,
         expectations: Vec::new(),
+        demand: None,
+        strict: Strict::default(),
         found: None,
-        extras: Default::default(),
+        passes_untested: false,
     }
 }
 
@@ -152,6 +159,7 @@ fn network(profile: &Profile) -> Network {
         chance.and_then(|it| Rate::new(f64::from(it.rate_ppb.most) / 1e9)).unwrap_or(Rate::ZERO)
     };
     Network {
+        transport: Transport::Datagrams,
         default: link(profile.network.latency.least),
         links: Vec::new(),
         clients: Link {

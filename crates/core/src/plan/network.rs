@@ -1,11 +1,38 @@
-//! How messages travel over the links.
+//! The links, and how messages travel over them.
 
 use super::{FrameFault, Plan};
-use crate::rng::Rate;
+use crate::ids::NodeId;
+use crate::rng::{Distribution, Rate};
+use std::num::NonZeroU64;
+
+/// The links between nodes and clients.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Network {
+    /// How messages travel over the links.
+    pub transport: Transport,
+    /// Links between nodes.
+    pub default: Link,
+    /// Exceptions for directed links between nodes. The last one for a pair counts.
+    pub links: Vec<(NodeId, NodeId, Link)>,
+    /// Links between clients and nodes, in both directions.
+    pub clients: Link,
+}
+
+/// The properties of a directed link.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Link {
+    /// Latency of a message.
+    pub latency: Distribution,
+    /// Probability that a message is lost.
+    pub loss: Rate,
+    /// Probability that a message arrives twice.
+    pub duplicate: Rate,
+    /// Bandwidth in bytes per second, if limited.
+    pub bandwidth: Option<NonZeroU64>,
+}
 
 /// How messages travel over the links.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Transport {
     /// Each message by itself. It may be lost, corrupted, duplicated or overtaken.
     #[default]
@@ -40,7 +67,7 @@ impl Plan {
     }
 
     /// The settings of all kinds of links.
-    pub(crate) fn link_models(&self) -> impl Iterator<Item = &super::Link> {
+    pub(crate) fn link_models(&self) -> impl Iterator<Item = &Link> {
         let network = &self.network;
         network.links.iter().map(|(.., link)| link).chain([&network.default, &network.clients])
     }
