@@ -145,19 +145,9 @@ pub use squall_judges::report;
 #[cfg(feature = "program")]
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::explain::advise::released::paired_runs;
     pub use crate::fuzz::campaign::{Campaign, Sample, Shard};
     pub use crate::render::{batch, html, json, markdown, text};
     pub use crate::system::files::{report_when_interrupted, was_interrupted};
-
-    /// `squall advise`.
-    pub mod advise {
-        pub use crate::explain::advise::{
-            Advice, AsItStands, Change, FIRST, Means, Measure, OfSetting, Recommendation, Rehearsal,
-            RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, Versus, better, crash, grid, horizon, measures,
-            one_way, other_options, other_timers, promising, quiet, thesis_rule,
-        };
-    }
 
     /// `squall gallery`.
     pub mod gallery {

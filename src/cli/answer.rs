@@ -13,7 +13,7 @@ use serde::Serialize;
 use std::ffi::OsString;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The verdict of `check-history` on a file that it can't read. It was released before `invalid`.
+/// The verdict of `check-history` on a file that it can't read.
 pub(super) const NO_HISTORY: &str = "no history";
 
 struct Answer {

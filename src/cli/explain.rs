@@ -29,7 +29,7 @@ Examples:
 const GROUPS: [(&str, &[&str]); 4] = [
     ("Which run", &["seed", "seeds", "set", "implementation", "events"]),
     ("For a run of a profile", &["learn", "series", "recover_within"]),
-    ("What to explain", &["outage", "span", "prove"]),
+    ("What to explain", &["phase", "span", "prove"]),
     ("Remedies", &["trials", "out", "measure"]),
 ];
 
@@ -43,8 +43,8 @@ pub(super) struct Arguments {
     given: Given,
     /// Explain only the phase with this number in the output, in detail. Phases are the periods without a
     /// leader or without progress, so phase 1 is usually the cold start.
-    #[arg(long = "phase", visible_alias = "outage", value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with_all = ["seeds", "span"])]
-    outage: Option<NonZeroUsize>,
+    #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with_all = ["seeds", "span"])]
+    phase: Option<NonZeroUsize>,
     /// Like --phase, but counts only the phases without a leader.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with = "seeds")]
     span: Option<NonZeroUsize>,
@@ -153,7 +153,7 @@ fn many(arguments: &Arguments, seeds: &Range<u64>, output: &Output) -> Result<St
 
 /// The place of the phase that `--phase` or `--span` names.
 fn chosen(arguments: &Arguments, report: &Report) -> Result<Option<usize>, Failure> {
-    let Some(number) = arguments.outage.or(arguments.span) else { return Ok(None) };
+    let Some(number) = arguments.phase.or(arguments.span) else { return Ok(None) };
     let counts = |place: &usize| arguments.span.is_none() || report.outages[*place].leader.is_none();
     let all: Vec<usize> = (0..report.outages.len()).filter(counts).collect();
     all.get(number.get() - 1).copied().map(Some).ok_or_else(|| {

@@ -23,9 +23,6 @@ pub(super) struct Arguments {
     /// and the profile `default`.
     #[arg(value_name = "BUG|PROFILE")]
     names: Vec<String>,
-    /// The released way to name the profile.
-    #[arg(long, value_name = "PROFILE", hide = true)]
-    profile: Option<String>,
     /// Number of fuzzing campaigns for each bug, each with different seeds; 0 runs only the scripts.
     #[arg(long, value_name = "N", default_value = "20", value_parser = between(0, 1000))]
     starts: u64,
@@ -36,10 +33,10 @@ pub(super) struct Arguments {
     #[arg(long, conflicts_with_all = ["within", "outages"])]
     race: bool,
     /// Processor time after which a campaign of --race gives up.
-    #[arg(long = "for", alias = "limit", value_name = "TIME", default_value = "10s", requires = "race")]
+    #[arg(long = "for", value_name = "TIME", default_value = "10s", requires = "race")]
     time: Duration,
     /// Plant no bugs, but run outages whose cause is known, and count how often the report names it.
-    #[arg(long, conflicts_with_all = ["names", "profile", "starts", "within"])]
+    #[arg(long, conflicts_with_all = ["names", "starts", "within"])]
     outages: bool,
     #[command(flatten)]
     chosen: Chosen,
@@ -69,7 +66,7 @@ impl Arguments {
     /// The bugs to plant, and the name of the profile.
     fn bugs_and_profile(&self) -> Result<(Vec<Exhibit>, &str), Failure> {
         let is_bug = |name: &str| GALLERY.iter().any(|exhibit| exhibit.name.eq_ignore_ascii_case(name));
-        let others = self.names.iter().filter(|name| !is_bug(name));
+        let mut others = self.names.iter().filter(|name| !is_bug(name));
 
         // Only the names of bugs begin with a capital, so a misspelt one is not taken for a profile.
         let is_misspelt = |name: &&String| name.starts_with(char::is_uppercase) && !Path::new(name).exists();
@@ -81,9 +78,8 @@ impl Arguments {
             return Err(Failure::bad_input(format!("there is no bug `{name}`\nhelp: {help}")));
         }
 
-        let mut profiles = others.chain(&self.profile);
-        let profile = profiles.next().map_or("default", String::as_str);
-        if let Some(second) = profiles.next() {
+        let profile = others.next().map_or("default", String::as_str);
+        if let Some(second) = others.next() {
             let message =
                 format!("neither `{profile}` nor `{second}` is a bug\nhelp: name at most one profile");
             return Err(Failure::bad_input(message));

@@ -98,7 +98,6 @@ enum Color {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Run scenarios: who led, who was served, and what broke.
-    #[command(alias = "replay")]
     Run(run::Arguments),
     /// Search for failures: in your scenario, or with random runs.
     Fuzz(fuzz::Arguments),

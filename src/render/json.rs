@@ -204,8 +204,6 @@ struct Run<'a> {
     failover_summary: Phases,
     /// None if no fault began.
     recovery: Option<Recovery>,
-    /// The distribution of periods without a leader: for each length the number of longer ones.
-    vacant_longer: Vec<Longer>,
     liveness: Liveness,
     service: Service,
     comparable: Option<Comparable>,
@@ -253,8 +251,6 @@ struct Checked<'a> {
 #[derive(Serialize)]
 struct Wanted<'a> {
     expect: &'a str,
-    /// None if nothing in the run tested it.
-    held: Option<bool>,
     verdict: Judgement,
     why: &'a str,
 }
@@ -425,7 +421,6 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         election_summary: phases(summaries_of_spans(report)),
         failover_summary: phases(elections::summaries(report)),
         recovery: Recovery::of(report),
-        vacant_longer: longer(report),
         liveness: liveness(report),
         service: Service::with_outages(report),
         comparable: Comparable::of(report),
@@ -441,26 +436,6 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         events: report.events,
         frames_delivered: report.counters.frames_delivered,
     }
-}
-
-/// The number of periods without a leader longer than a time.
-#[derive(Serialize)]
-struct Longer {
-    than_ns: u64,
-    spans: u64,
-}
-
-fn longer(report: &Report) -> Vec<Longer> {
-    let mut lengths: Vec<u64> = report.elections.iter().map(|election| election.vacant.nanos()).collect();
-    lengths.sort_unstable();
-    let alike = lengths.chunk_by(|a, b| a == b);
-    let mut left = lengths.len() as u64;
-    alike
-        .map(|alike| {
-            left -= alike.len() as u64;
-            Longer { than_ns: alike[0], spans: left }
-        })
-        .collect()
 }
 
 fn checked<'a>(check: &'a Check, report: &ExtendedReport) -> Checked<'a> {
@@ -498,12 +473,7 @@ fn checked<'a>(check: &'a Check, report: &ExtendedReport) -> Checked<'a> {
 }
 
 fn expected(expected: &Expected) -> Wanted<'_> {
-    let held = match expected.verdict {
-        Judgement::Held => Some(true),
-        Judgement::Failed => Some(false),
-        Judgement::Vacuous | Judgement::Waived => None,
-    };
-    Wanted { expect: &expected.text, held, verdict: expected.verdict, why: &expected.why }
+    Wanted { expect: &expected.text, verdict: expected.verdict, why: &expected.why }
 }
 
 fn summaries_of_spans(report: &Report) -> [Option<Summary>; 5] {

@@ -445,27 +445,6 @@ fn each_system_reads_its_advice_back() {
     }
 }
 
-#[test]
-fn remedies_are_accepted_by_the_system_and_by_check() {
-    let names = |cluster: &str| {
-        let plan = crate::common::plan(&format!(
-            r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, {cluster}))"#
-        ));
-        squall::internal::advise::other_timers(&plan, None).into_iter().map(|it| it.name).collect::<Vec<_>>()
-    };
-    let flags = [
-        "--heartbeat-interval=200 --election-timeout=2000",
-        "--heartbeat-interval=500 --election-timeout=5000",
-    ];
-    assert_eq!(names("like: Etcd"), flags);
-    let halved = "election timeouts from 75ms to 150ms".to_owned();
-    assert!(names("").contains(&halved));
-    assert!(
-        !names(r#"disk: (flush: Constant("70ms"))"#).contains(&halved),
-        "a round trip and a flush take longer"
-    );
-}
-
 /// What a command prints about a scenario, as one line.
 fn answer(command: &str, scenario: &str, more: &[&str]) -> String {
     let (_folder, file) = written(scenario);

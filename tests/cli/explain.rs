@@ -103,7 +103,7 @@ fn what_took_the_disks_is_told_where_too_few_have_a_say() {
     let document: serde_json::Value =
         serde_json::from_str(&stdout(&squall(["explain", file, "--trials", "0", "--json"]))).expect("JSON");
     let last = document["outages"].as_array().expect("a list").len().to_string();
-    let text = stdout(&squall(["explain", file, "--outage", &last]));
+    let text = stdout(&squall(["explain", file, "--phase", &last]));
     assert!(text.contains("no quorum up"), "{text}");
     for fault in ["rots (rot) hit n1", "lost (wipe) hit n2", "off (crash) hit n1"] {
         assert!(text.contains(fault), "{fault}: {text}");
@@ -137,9 +137,9 @@ fn what_can_not_be_explained_is_said() {
 #[test]
 fn outages_are_numbered_as_the_report_lists_them() {
     let explain = |option, number| squall(["explain", "leader-crash", option, number]);
-    let third = stdout(&explain("--outage", "3"));
+    let third = stdout(&explain("--phase", "3"));
     assert!(third.contains("Phase 3  while n2 led") && !third.contains("Phase 2"), "{third}");
-    assert_eq!(stdout(&explain("--span", "2")), stdout(&explain("--outage", "2")));
+    assert_eq!(stdout(&explain("--span", "2")), stdout(&explain("--phase", "2")));
     assert!(stderr(&explain("--span", "3")).contains("the run has 2 phases without a leader"));
 }
 

@@ -139,7 +139,7 @@ fn the_first_election_is_told_only_if_something_hindered_it() {
 
 #[test]
 fn refusals_are_named_and_a_rerun_that_proves_nothing_is_not_shown() {
-    for more in [&["--trials", "0"], &["--outage", "2"]] {
+    for more in [&["--trials", "0"], &["--phase", "2"]] {
         let text = stdout(&squall([&["explain", "incidents/refused-successor"][..], more].concat()));
         assert!(text.contains("refused by n3 n4 n5") && !text.contains("The same run up to"), "{text}");
     }
@@ -211,7 +211,7 @@ fn a_refuted_fault_is_not_given_as_the_reason() {
             (id: "stop", at: "2810ms", do: Stop(Node(1)))]"#;
     assert!(said("run", fields, &["--full"]).contains("misdirected messages"));
 
-    let text = said("explain", fields, &["--outage", "3"]);
+    let text = said("explain", fields, &["--phase", "3"]);
     assert_in_order(&text, &["Why: the fault stop (stop n1).", "Fault stray (misdirect): not confirmed"]);
     assert!(!text.contains("misdirected messages"), "{text}");
 }
@@ -224,7 +224,7 @@ fn a_later_fault_that_would_have_done_the_same_is_named_and_refutes_nothing() {
             (id: "out", at: "5s", do: Remove(Node(1)))]"#;
     let parts =
         ["Fault kill (stop n1): not the only cause", "because of full. In that run out causes similar"];
-    assert_in_order(&said("explain", fields, &["--outage", "3"]), &parts);
+    assert_in_order(&said("explain", fields, &["--phase", "3"]), &parts);
 }
 
 #[test]

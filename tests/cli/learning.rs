@@ -56,7 +56,7 @@ fn a_race_tells_whether_a_bug_survived() {
     let race = |more: &[&str]| squall([&["gallery", "--race", "AckBeforeFlush", "--starts"], more].concat());
     exits(&race(&["1"]), 0);
     exits(&race(&["0"]), 2);
-    let idle = race(&["1", "RoleUnchecked", "--profile", "equal-timers", "--limit", "10ms"]);
+    let idle = race(&["1", "RoleUnchecked", "equal-timers", "--for", "10ms"]);
     exits(&idle, 1);
     assert!(stdout(&idle).contains("survived"), "{}", stdout(&idle));
 }

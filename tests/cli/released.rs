@@ -236,7 +236,7 @@ fn the_outputs_of_a_release_are_replaced_unless_they_are_scenarios_without_a_che
         }
 
         release.write("new/cold-start.json", &release.read("report.json"));
-        exits(&release.squall("run cold-start.ron --report new"), 0);
+        exits(&release.squall("run cold-start.ron --out new"), 0);
 
         let old = release.read("failed/canary-durable-commit-1-of-2.ron");
         release.write("new/canary-durable-commit.ron", &old);

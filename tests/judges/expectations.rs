@@ -214,10 +214,10 @@ fn the_exit_code_tells_whether_the_run_did_as_was_expected() {
     let run = &document["runs"][0];
     assert_eq!(run["verdict"], "expectation");
     assert_eq!(
-        (&run["expectations"][0]["expect"], &run["expectations"][0]["held"]),
-        (&held.into(), &true.into())
+        (&run["expectations"][0]["expect"], &run["expectations"][0]["verdict"]),
+        (&held.into(), &"held".into())
     );
-    assert_eq!(run["expectations"][1]["held"], false);
+    assert_eq!(run["expectations"][1]["verdict"], "failed");
 }
 
 #[test]

@@ -47,9 +47,6 @@ const FLOORS: &[Module] = &[
     module("check", 4, &[], &["plan", "raft", "rpc", "net", "disk", "cpu", "host", "client"]),
 ];
 
-/// The one line that names a higher floor: `trace` keeps the path under which these types were released.
-const RELEASED_PATH: &str = "pub use crate::check::{Chain, Trail};";
-
 fn find(name: &str) -> Option<&'static Module> {
     FLOORS.iter().find(|module| module.name == name)
 }
@@ -178,7 +175,7 @@ fn place(folder: &Path, file: &Path) -> (String, usize) {
 
 /// The violations in a source file of `module`.
 fn violations(module: &Module, path: &Path, depth: usize) -> Vec<String> {
-    let source = fs::read_to_string(path).expect("a source").replace(RELEASED_PATH, "");
+    let source = fs::read_to_string(path).expect("a source");
     let known = named(&source, "crate::", depth).into_iter().filter_map(|name| find(&name));
     known
         .filter(|to| !allowed(module, to))

@@ -97,13 +97,6 @@ impl Rewriter {
         Ok(Self { stack, syncs, changes_tables: false })
     }
 
-    /// Whether the module can report the syncs of writes. Older versions of Squall's Go package report only
-    /// those by `File.Sync`.
-    pub(super) fn allows_synced_writes(&self) -> bool {
-        let [[_, sync], [_, write], _] = self.syncs;
-        sync.is_none() || write.is_some()
-    }
-
     /// The new body of a function.
     ///
     /// # Errors

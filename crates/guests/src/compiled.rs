@@ -36,7 +36,6 @@ pub(super) struct Compiled {
     fuel_used: Arc<AtomicU64>,
     /// Whether an image can hold all that the module changes.
     pub(super) fits_an_image: bool,
-    pub(super) allows_synced_writes: bool,
 }
 
 impl Compiled {
@@ -79,14 +78,12 @@ impl Compiled {
     }
 
     fn of(prepared: &Prepared, first: MachineCode) -> Self {
-        let Prepared { fits_an_image, allows_synced_writes, .. } = *prepared;
         Self {
             first: Arc::new(first),
             optimised: Arc::default(),
             instances: Arc::default(),
             fuel_used: Arc::default(),
-            fits_an_image,
-            allows_synced_writes,
+            fits_an_image: prepared.fits_an_image,
         }
     }
 

@@ -175,8 +175,7 @@ pub(super) mod tests {
 
     fn instance(code: &MachineCode) -> Result<(Store<Host>, Instance)> {
         code.instance(|code| {
-            let mut store =
-                Store::new(code.module().engine(), Host::new(false, crate::module::Start::default()));
+            let mut store = Store::new(code.module().engine(), Host::new(crate::module::Start::default()));
             store.set_fuel(u32::MAX.into())?;
             code.instantiate(&mut store).map(|instance| (store, instance))
         })

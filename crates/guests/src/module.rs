@@ -60,9 +60,7 @@ pub(super) struct Parts {
 impl Parts {
     /// An instance as the module describes it. None of its code has run.
     fn new(compiled: &Compiled, start: &Start) -> Result<Self> {
-        compiled
-            .code()
-            .instance(|code| Self::of(code, Host::new(compiled.allows_synced_writes, start.clone())))
+        compiled.code().instance(|code| Self::of(code, Host::new(start.clone())))
     }
 
     fn of(code: &InstancePre<Host>, host: Host) -> Result<Self> {

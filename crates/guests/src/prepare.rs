@@ -28,8 +28,6 @@ pub(super) struct Prepared {
     pub(super) bytes: Vec<u8>,
     /// Whether it can change nothing but one memory and numeric globals.
     pub(super) fits_an_image: bool,
-    /// Whether it can report the syncs of a file that is opened with `O_SYNC`.
-    pub(super) allows_synced_writes: bool,
 }
 
 /// # Errors
@@ -88,11 +86,7 @@ pub(super) fn prepare(bytes: &[u8]) -> Result<Prepared> {
     }
     let rewriter = rewriter.ok_or_else(no_exports)?;
     fits_an_image &= !rewriter.changes_tables;
-    Ok(Prepared {
-        bytes: module.finish(),
-        fits_an_image,
-        allows_synced_writes: rewriter.allows_synced_writes(),
-    })
+    Ok(Prepared { bytes: module.finish(), fits_an_image })
 }
 
 /// The module's own exports, and those for the globals with these numbers and for its start function.

@@ -45,14 +45,12 @@ pub(super) struct Host {
     pub(super) files: Option<FileSystem>,
     /// Whether all of the guest is blocked. The guest learns this from a file that becomes readable.
     is_idle: bool,
-    /// Whether a file may be opened so that each write is synced.
-    allows_synced_writes: bool,
     memory: Option<Memory>,
 }
 
 impl Host {
     /// The environment in which a module is initialised.
-    pub(super) fn new(allows_synced_writes: bool, start: Start) -> Self {
+    pub(super) fn new(start: Start) -> Self {
         Self {
             now: 0,
             chance: Stream::new(0, "image", 0, 0),
@@ -64,7 +62,6 @@ impl Host {
             descriptors: Descriptors::default(),
             files: None,
             is_idle: false,
-            allows_synced_writes,
             memory: None,
         }
     }

@@ -13,6 +13,4 @@ pub use history_lines::HistoryLines;
 pub use json_lines::JsonLines;
 pub use shiviz::ShiViz;
 pub use text_lines::TextLines;
-/// The earlier name.
-pub use trace_writer::TraceWriter as Scribe;
 pub use trace_writer::{Format, KindName, TraceWriter};

@@ -70,7 +70,7 @@ pub(super) struct Arguments {
     /// Also write the report to this folder as .txt, .json, .md, .html and .svg, named after the scenario's
     /// file. A single run also gets the page of --page, and many seeds get one summary. Two to five scenarios
     /// with --seeds also get their comparison, and --vary gets only that.
-    #[arg(long, short, alias = "report", value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an
     /// error, and the others are run.

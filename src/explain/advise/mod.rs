@@ -39,19 +39,19 @@
 
 mod cost;
 mod deployment;
-pub(crate) mod released;
+mod means;
 mod timers;
 
-pub use crate::explain::remedy::propose::measures::{Measure, measures, other_options, other_timers};
-pub use crate::explain::remedy::timers::calm_trials::{crash, horizon, quiet};
-pub use crate::explain::remedy::timers::setting::{Setting, one_way};
+pub(crate) use crate::explain::remedy::propose::measures::{Measure, measures, other_options, other_timers};
+pub(crate) use crate::explain::remedy::timers::calm_trials::{crash, horizon, quiet};
+pub(crate) use crate::explain::remedy::timers::setting::{Setting, one_way};
 pub(crate) use deployment::hindsight::Hindsight;
 pub(crate) use deployment::{Conditions, Deployment, Scope};
-pub use released::{Means, Runs};
-pub use timers::advice::{Advice, AsItStands, OfSetting, Versus};
-pub use timers::choice::{FIRST, better, promising};
-pub use timers::grid::{grid, thesis_rule};
-pub use timers::recommendation::{Change, Recommendation, SEARCH_SEEDS};
-pub use timers::rehearsal::{Rehearsal, RuledOut};
+pub(crate) use means::{Means, spared_downtime};
+pub(crate) use timers::advice::{Advice, AsItStands, OfSetting, Versus};
+pub(crate) use timers::choice::{FIRST, better, promising};
+pub(crate) use timers::grid::{grid, thesis_rule};
+pub(crate) use timers::recommendation::{Change, Recommendation, SEARCH_SEEDS};
+pub(crate) use timers::rehearsal::{Rehearsal, RuledOut};
 pub(crate) use timers::search::{NoAdvice, Request, Search};
-pub use timers::tried::Tried;
+pub(crate) use timers::tried::Tried;

@@ -2,7 +2,7 @@
 
 use super::answer::Question;
 use crate::experiment::{Budget, Comparison, Runner, Trial, Trials, Yardstick};
-use crate::explain::advise::Runs;
+use crate::explain::advise::{Means, spared_downtime};
 use crate::explain::remedy::propose::measures::remedies;
 use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::search::contest::{Contest, confirm};
@@ -350,7 +350,7 @@ pub(super) fn value(help: &Help) -> Value {
     let Ranking { goal, present, helps, others, against_expectations, left_out } = &help.ranking;
     let change = |before: u64, after: u64| json!({ "before": before, "after": after });
     let helps = helps.iter().zip(help.assessments.values()).map(|((Remedy { measure, cost, .. }, trials), assessment)| {
-        let spared = Runs::new(trials).spared(&Runs::new(present)).map(|spared| [spared.low, spared.high]);
+        let spared = spared_downtime(present, trials).map(|spared| [spared.low, spared.high]);
         json!({
             "with": measure.name,
             "runs": means(trials),
@@ -384,7 +384,7 @@ pub(super) fn value(help: &Help) -> Value {
 }
 
 fn means(trials: &Trials) -> Value {
-    let mut means = json!(Runs::new(trials).means());
+    let mut means = json!(Means::new(trials));
     means["worst_group_ns"] = json!(trials.mean(|trial| trial.worst_group.unwrap_or(0)) as u64);
     means["lag_ns"] = json!(trials.mean(|trial| trial.lagging) as u64);
     means["messages"] = json!(trials.mean(|trial| trial.traffic.map_or(0, |traffic| traffic.frames_sent)));

@@ -11,19 +11,16 @@ pub(super) struct Finding {
     /// The rows that show it, the worst first.
     pub(super) modes: Vec<RowId>,
     /// The plan, if these rows pass with it.
-    pub(super) remedy: Option<ReleasedRemedy>,
+    pub(super) remedy: Option<FindingRemedy>,
     /// Whether the search for a plan went to its end.
     searched: bool,
 }
 
-/// A plan under the keys that version 0.1.11 had for a remedy.
+/// The plan, as far as it concerns one finding.
 #[derive(Serialize)]
-pub(super) struct ReleasedRemedy {
+pub(super) struct FindingRemedy {
     with: String,
     cost: String,
-    /// These two are always empty, since one plan has all changes.
-    on_top_of: [String; 0],
-    alternatives: [String; 0],
     /// The rows that passed, and fail with it.
     breaks: Vec<RowId>,
     /// The worst run of the first row with it, if that was written.
@@ -47,21 +44,19 @@ pub(super) fn findings(rows: &[Row], planning: &Planning) -> Vec<Finding> {
     while let Some(&first) = open.first() {
         findings.push(Finding {
             modes: open.extract_if(.., |row| way(row) == way(first)).map(|row| row.id).collect(),
-            remedy: plan_for(first).map(|plan| ReleasedRemedy::new(plan, rows)),
+            remedy: plan_for(first).map(|plan| FindingRemedy::new(plan, rows)),
             searched: planning.search == Extent::Complete,
         });
     }
     findings
 }
 
-impl ReleasedRemedy {
+impl FindingRemedy {
     fn new(plan: &RemedyPlan, rows: &[Row]) -> Self {
         let broken = rows.iter().filter(|row| !row.is_weak() && plan.remaining.contains(&row.id));
         Self {
             with: plan.assessment.with.clone(),
             cost: plan.assessment.cost.words(),
-            on_top_of: [],
-            alternatives: [],
             breaks: broken.map(|row| row.id).collect(),
             file: None,
         }

@@ -35,10 +35,6 @@ impl Batch {
         let each =
             each.map(|(figures, further)| Run { figures, further, service: Service::new(&further.service) });
 
-        // Programs read this key, which earlier versions wrote for most scenarios.
-        let mut causes = self.causes.clone();
-        causes.entry(Cause::SplitVote).or_default();
-
         versioned(&Document {
             scenario: &self.scenario,
             file: &self.file,
@@ -80,7 +76,7 @@ impl Batch {
                 interval: Some(self.outcomes.failed_share()),
                 ..Mean::default()
             },
-            causes,
+            causes: &self.causes,
             no_progress: &self.standstills,
             elections: self.series(ELECTIONS).values.iter().sum(),
             highest_term: self.terms.map_or(0, |(terms, _)| terms),
@@ -180,7 +176,7 @@ struct Document<'a> {
     leaderless_ns_per_run: Mean,
     elections_per_run: Mean,
     failed_share: Mean,
-    causes: BTreeMap<Cause, CauseSum>,
+    causes: &'a BTreeMap<Cause, CauseSum>,
     no_progress: &'a Standstills,
     elections: u64,
     highest_term: u64,

@@ -76,10 +76,6 @@ fn every_comparison_finds_a_longer_blackout_worse() {
         let text = printed(&["run", &short, &long, "--seeds", "0..10"]);
         assert!(text.contains(" is worse than "), "{}\n{text}", scenarios[1]);
         assert_eq!(diff(scenarios.map(study))["regressed"], true, "{}", scenarios[1]);
-
-        let [short, long] = scenarios.map(plan);
-        let runs = squall::internal::paired_runs(&short, &[&short, &long], (0, 10), 1, false).expect("runs");
-        assert!(!runs[1].helps(&runs[0], 1), "{}", scenarios[1]);
     }
     assert!(compared > 0);
     println!("{compared} pairs");

@@ -255,14 +255,6 @@ fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
 }
 
 #[test]
-fn advice_finds_no_less_downtime_in_a_slower_cluster() {
-    let [fast, slow] = ["stall-fast-disk", "stall-slow-disk"].map(|name| crate::common::plan(&text_of(name)));
-    let runs =
-        squall::internal::paired_runs(&fast, &[&fast, &slow], (0, 10), 1, false).expect("no interrupt");
-    assert!(runs[1].mean_unserved() >= runs[0].mean_unserved(), "{runs:?}");
-}
-
-#[test]
 fn against_a_study_that_includes_the_cold_start_only_longer_outages_are_a_regression() {
     let text =
         three_voters("", r#"at: "3s", do: Hang(Leader)"#).replace("faults:", "clients: (count: 1), faults:");

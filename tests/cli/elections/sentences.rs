@@ -68,10 +68,9 @@ fn blame_reaches_the_fault_behind_a_circuit_breaker() {
 }
 
 #[test]
-fn a_phase_has_one_number_in_the_text_and_for_both_names_of_its_option() {
-    let [new, old] = ["--phase", "--outage"].map(|option| printed(&["explain", "leader-crash", option, "1"]));
-    assert_says(&new, &["seed 1: phase 1 of 3", "Phase 1 start"]);
-    assert_eq!(new, old);
+fn a_phase_has_one_number_in_the_text_and_in_its_option() {
+    let text = printed(&["explain", "leader-crash", "--phase", "1"]);
+    assert_says(&text, &["seed 1: phase 1 of 3", "Phase 1 start"]);
 }
 
 #[test]

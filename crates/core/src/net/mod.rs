@@ -20,8 +20,6 @@ mod wire;
 
 pub use alter::alter;
 pub use frame_faults::FaultEffects;
-/// The earlier name.
-pub use frame_faults::FaultEffects as Plight;
 pub use frames::{Frame, Frames, Slot};
 pub use wire::{Outgoing, Payload, Wire};
 

@@ -74,8 +74,6 @@ pub use journal::Journal;
 pub use members::{Abort, Change, ChangeStep, Changes, Members, Membership, NoChange, Voters};
 pub use node_state::NodeState;
 pub use numbers::numbers;
-/// The earlier name.
-pub use options::Quirks as Variations;
 pub use options::{Bug, Flow, Options, Quirks, ReadBy, Reads, StateCosts};
 pub use system::System;
 pub(crate) use system::Timers;

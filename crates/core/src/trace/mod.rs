@@ -22,9 +22,6 @@ mod text;
 
 pub use crate::action_kind::ActionKind;
 pub use crate::action_kind::{DataLeft, Hindered};
-// These were released here, before they asked the view.
-#[doc(inline)]
-pub use crate::check::{Chain, Trail};
 pub use crate::ids::intern::kept;
 pub use act::Act;
 pub use backlog::Backlog;

@@ -4,6 +4,7 @@ use super::ballots::Ballots;
 use crate::run::impossible_effects::is_given_up;
 use crate::run::one::{Options, watch};
 use squall_core::check::mistake::{Mistake, ModelState, Wrong};
+use squall_core::check::{Chain, Trail};
 use squall_core::check::{Inquiry, Verdict, Violation};
 use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, RecordId};
@@ -11,7 +12,7 @@ use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
 use squall_core::time::Time;
-use squall_core::trace::{Body, Chain, Note, Observer, Record, Stimulus, Trail, digest};
+use squall_core::trace::{Body, Note, Observer, Record, Stimulus, digest};
 use squall_judges::report::{Judges, Report};
 use std::collections::{BTreeMap, BTreeSet};
 

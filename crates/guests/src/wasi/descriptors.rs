@@ -167,7 +167,7 @@ pub(super) fn offer(linker: &mut Linker<Host>) -> Result<()> {
         };
         fd_fdstat_set_flags(file: u32, flags: u32) => |call| {
             call.host.descriptors.get(file)?.allow(right::SET_FLAGS)?;
-            call.check_flags(flags)?;
+            check_flags(flags)?;
             call.host.descriptors.get(file).map(|open| open.flags = flags)
         };
         fd_fdstat_set_rights(file: u32, rights: u64, inherited: u64) => |call| {
@@ -197,18 +197,12 @@ pub(super) fn offer(linker: &mut Linker<Host>) -> Result<()> {
     Ok(())
 }
 
-impl Call<'_> {
-    /// Checks that a descriptor may have these flags.
-    pub(super) fn check_flags(&self, flags: u32) -> Outcome {
-        match flags {
-            _ if flags & !flag::ALL != 0 => Err(Errno::Invalid.into()),
-            _ if flags & flag::SYNCS_WRITES != 0 && !self.host.allows_synced_writes => {
-                Err(Errno::NotSupported.into())
-            }
-            _ => Ok(()),
-        }
-    }
+/// Checks that a descriptor may have these flags.
+pub(super) fn check_flags(flags: u32) -> Outcome {
+    if flags & !flag::ALL == 0 { Ok(()) } else { Err(Errno::Invalid.into()) }
+}
 
+impl Call<'_> {
     fn check_preopened(&mut self, file: u32) -> Outcome {
         if self.host.descriptors.get(file)?.is_preopened { Ok(()) } else { Err(Errno::BadFile.into()) }
     }

@@ -1,6 +1,6 @@
 //! The functions that take a path from a folder's descriptor.
 
-use super::descriptors::{Descriptor, Target, right};
+use super::descriptors::{Descriptor, Target, check_flags, right};
 use super::files::target;
 use super::{Call, Host, Outcome, functions};
 use crate::file_system::{Content, Errno, Inode, Names};
@@ -74,7 +74,7 @@ impl Call<'_> {
         let needed =
             right::PATH_OPEN | needs(CREATE, right::PATH_CREATE_FILE) | needs(TRUNCATE, right::PATH_SET_SIZE);
         let (folder, name) = self.path(path, needed)?;
-        self.check_flags(flags)?;
+        check_flags(flags)?;
         if how >= 2 * TRUNCATE || has(DIRECTORY) && has(CREATE | TRUNCATE) {
             return Err(Errno::Invalid.into());
         }

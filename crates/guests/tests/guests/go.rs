@@ -242,7 +242,7 @@ fn explain_names_the_voters() {
     let openraft = cfg!(feature = "openraft").then_some(Path::new("OpenRaft"));
     for implementation in [etcd(), hashicorp()].into_iter().chain(openraft) {
         let (_, text) =
-            squall(&["explain", "go/hashicorp/snapshot-files.ron", "--outage", "1"], implementation);
+            squall(&["explain", "go/hashicorp/snapshot-files.ron", "--phase", "1"], implementation);
         let line = text.lines().find(|line| line.contains("n1 asks for votes in term 1:"));
         assert!(
             line.is_some_and(|line| ["granted by", "n2", "n3"].iter().all(|it| line.contains(it))),

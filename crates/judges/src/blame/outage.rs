@@ -1,5 +1,5 @@
 //! The phases that get a blame: periods without an effective leader, and those under a leader that
-//! `measure/phases` finds. The modules of `blame` call them outages, after the released type.
+//! `measure/phases` finds. The modules of `blame` call them outages.
 
 use serde::{Serialize, Serializer};
 use squall_core::ids::NodeId;

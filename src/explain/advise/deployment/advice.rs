@@ -5,7 +5,7 @@ use crate::experiment::Runner;
 use crate::explain::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::explain::advise::timers::text::timeout;
 use crate::explain::advise::{
-    Advice, AsItStands, Change, Conditions, Deployment, Recommendation, RuledOut, Runs, Tried,
+    Advice, AsItStands, Change, Conditions, Deployment, Means, Recommendation, RuledOut, Tried,
 };
 use crate::explain::remedy::Setting;
 use crate::explain::remedy::rollout::deployable::{with_pre_vote, with_timers};
@@ -44,7 +44,7 @@ impl Deployment {
         if !is_calm {
             let new_timers = advice.advised().map(|advised| advised.setting);
             let recommendation = self.recommendation(plan, new_timers, seeds, runner)?;
-            let failed = recommendation.before.failed as u64;
+            let failed = recommendation.before.failed;
             advice.as_it_stands = Some(AsItStands { runs: recommendation.runs, failed });
             advice.recommendation = Some(recommendation);
         }
@@ -103,7 +103,7 @@ impl Deployment {
             self.choices.iter().map(|choice| format!("election timeouts of {}", timeout(choice.setting)));
         Some(Recommendation {
             runs: seeds.end - seeds.start,
-            before: Runs::new(before).means(),
+            before: Means::new(before),
             change,
             tried: tried.collect(),
             against_expectations: Vec::new(),

@@ -85,9 +85,9 @@ pub(crate) struct Deployment {
     is_hurried: bool,
     /// The lines of configuration to deploy; empty if nothing suits.
     settings: Vec<String>,
-    /// The assessment of these settings unless they are the present ones, and its rollout under a released
-    /// key.
+    /// The assessment of these settings unless they are the present ones.
     assessment: Option<Assessment>,
+    /// The steps that deploy them.
     rollout: Option<Rollout>,
     /// Whether the settings to deploy turn pre-vote on.
     adds_pre_vote: bool,

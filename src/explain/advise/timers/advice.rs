@@ -102,8 +102,9 @@ pub struct Advice {
     pub recommendation: Option<Recommendation>,
     /// The assumed number of stalls a day that are longer than a second.
     pub(crate) stalls_per_day: f64,
-    /// The assessment of the recommended change, and its comparison under a released key.
+    /// The assessment of the recommended change.
     pub(super) assessment: Option<Assessment>,
+    /// Its runs, compared with those of the scenario as it stands.
     pub(super) comparison: Option<Comparison>,
     /// How the runs of the recommendation were measured.
     #[serde(skip_serializing_if = "Option::is_none")]

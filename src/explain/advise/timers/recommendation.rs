@@ -6,7 +6,7 @@
 
 use crate::experiment::{Trials, Yardstick};
 use crate::explain::advise::cost::hurried;
-use crate::explain::advise::{Means, Runs};
+use crate::explain::advise::{Means, spared_downtime};
 use crate::explain::remedy::propose::measures::{option_remedies, timer_remedies};
 use crate::explain::remedy::search::contest::{Contest, Run, is_proved};
 use crate::explain::remedy::timers::stalls::stands_stalls;
@@ -57,30 +57,11 @@ pub(super) enum Basis {
 
 impl Recommendation {
     /// Searches for the best change, and checks it with `seeds`. `calm` are the best timers without the
-    /// scenario's faults. `run` runs plans with a first seed and a number of seeds; if it returns none, so
-    /// does this.
-    pub fn search(
-        plan: &Plan,
-        calm: Option<Setting>,
-        seeds: &Range<u64>,
-        run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
-    ) -> Option<Self> {
-        let run = |plans: &[&Plan], seeds: Range<u64>| {
-            Some(
-                run(plans, seeds.start, seeds.end.wrapping_sub(seeds.start))?
-                    .iter()
-                    .map(Runs::trials)
-                    .collect(),
-            )
-        };
-        Self::with_stalls(plan, calm, 0.0, seeds, false, &run).map(|(recommendation, _)| recommendation)
-    }
-
-    /// Like [`search`](Self::search), but for machines on which the leader stalls for over a second this
-    /// often a day. Shorter timeouts are tried only if they stand these stalls.
+    /// scenario's faults. Shorter timeouts are tried only if they stand `stalls_per_day` stalls of the leader
+    /// that are longer than a second. Returns none if `run` does.
     ///
     /// If it `hurries`, only a change is checked with `seeds`, and only with the [first](hurried) of them.
-    pub(super) fn with_stalls(
+    pub(super) fn search(
         plan: &Plan,
         calm: Option<Setting>,
         stalls_per_day: f64,
@@ -129,7 +110,7 @@ impl Recommendation {
             winners.pop();
         }
 
-        let (runs, means) = (before.seeds(), Runs::new(&before).means());
+        let (runs, means) = (before.seeds(), Means::new(&before));
         Some((
             Self { runs, before: means, change, tried, against_expectations },
             basis.unwrap_or(Basis::Present(before)),
@@ -139,11 +120,10 @@ impl Recommendation {
 
 impl Change {
     /// The change between an old and a new plan, which had these runs.
-    pub(crate) fn new(with: String, plans: [&Plan; 2], runs: [&Trials; 2]) -> Self {
+    pub(crate) fn new(with: String, plans: [&Plan; 2], [before, after]: [&Trials; 2]) -> Self {
         let [old, new] = plans.map(|plan| fields(&plan.cluster.raft));
-        let [before, after] = runs.map(Runs::new);
         let fields = new.into_iter().filter(|field| !old.contains(field)).collect();
-        Self { with, fields, after: after.means(), spared_ns: after.spared(&before) }
+        Self { with, fields, after: Means::new(after), spared_ns: spared_downtime(before, after) }
     }
 }
 

@@ -421,7 +421,7 @@ impl<'a> Search<'a> {
             _ => self.runner.runs(self.plan, variants, seeds),
         };
         let Request { seeds, stalls_per_day, .. } = &self.request;
-        Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, self.hurries, &run)
+        Recommendation::search(self.plan, calm, *stalls_per_day, seeds, self.hurries, &run)
     }
 }
 

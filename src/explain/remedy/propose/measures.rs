@@ -310,3 +310,29 @@ fn propose_aimed<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspect
     repairs::propose(plan, report, suspects, &mut proposals);
     proposals
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_language::scenario;
+
+    #[test]
+    fn other_timers_are_accepted_by_the_system_and_by_check() {
+        let names = |cluster: &str| {
+            let text = format!(r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, {cluster}))"#);
+            let (plan, _) = scenario::read(&text).expect("a valid scenario");
+            Vec::from_iter(other_timers(&plan, None).into_iter().map(|measure| measure.name))
+        };
+
+        let flags = [
+            "--heartbeat-interval=200 --election-timeout=2000",
+            "--heartbeat-interval=500 --election-timeout=5000",
+        ];
+        assert_eq!(names("like: Etcd"), flags);
+
+        let halved = "election timeouts from 75ms to 150ms".to_owned();
+        assert!(names("").contains(&halved));
+        let with_slow_disk = names(r#"disk: (flush: Constant("70ms"))"#);
+        assert!(!with_slow_disk.contains(&halved), "a round trip and a flush take longer");
+    }
+}

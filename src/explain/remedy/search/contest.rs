@@ -83,3 +83,51 @@ pub(crate) fn is_advisable(trials: &Trials, present: &Trials, changes: usize) ->
         && !trials.exceed(present, Trial::failed_operations)
         && !trials.exceed(present, |trial| trial.elections)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_judges::report::RunVerdict;
+    use squall_language::scenario;
+
+    /// Twenty runs with about this downtime, each with the same other figures.
+    fn runs(leaderless: u64, figures: &Trial) -> Trials {
+        Trials((0..20).map(|seed| Trial { leaderless: leaderless + seed % 3, ..figures.clone() }).collect())
+    }
+
+    #[test]
+    fn a_change_is_advisable_only_if_it_saves_enough_and_worsens_nothing() {
+        let usual = Trial { done: 100, begun: 100, elections: 1, ..Trial::default() };
+        let present = runs(1_000, &usual);
+        assert!(is_advisable(&runs(500, &usual), &present, 1));
+        assert!(!is_advisable(&runs(990, &usual), &present, 1), "one percent is not worth a change");
+
+        for worse in [
+            Trial { done: 90, ..usual.clone() },
+            Trial { elections: 2, ..usual.clone() },
+            Trial { dodged: 1, ..usual.clone() },
+            Trial { verdict: RunVerdict::Safety, ..usual.clone() },
+        ] {
+            assert!(!is_advisable(&runs(500, &worse), &present, 1), "{worse:?}");
+        }
+    }
+
+    #[test]
+    fn a_longer_blackout_is_never_advisable() {
+        for arrival in ["OpenLoop(rate: 10)", r#"ClosedLoop(think: "100ms")"#] {
+            for blackout in ["Crash(All)", "Pause(All)"] {
+                let [short, long] = [1, 10].map(|seconds| {
+                    let text = format!(
+                        r#"(format: 1, name: "blackout", duration: "20s", cluster: (voters: 3),
+                            clients: (count: 2, start: "1s", arrival: {arrival}),
+                            faults: [(at: "6s", for: "{seconds}s", do: {blackout})])"#
+                    );
+                    scenario::read(&text).expect("a valid scenario").0
+                });
+
+                let runs = Runner::new(1, false).runs(&short, &[&short, &long], 0..10).expect("no interrupt");
+                assert!(!is_advisable(&runs[1], &runs[0], 1), "{arrival}, {blackout}");
+            }
+        }
+    }
+}
