@@ -161,8 +161,6 @@ fn every_text_is_read_in_the_forms_in_which_it_is_saved() {
             [b"\xef\xbb\xbf", text.as_bytes()].concat(),
             [b"\xff\xfe", &little[..]].concat(),
             [b"\xfe\xff", &big[..]].concat(),
-            little,
-            big,
             text.replace('\n', "\r\n").into(),
             text.trim_end().into(),
             (text.clone() + "\n\n").into(),
@@ -177,6 +175,13 @@ fn every_text_is_read_in_the_forms_in_which_it_is_saved() {
             fs::write(&same, bytes).expect("written");
             let output = run();
             assert_eq!(stdout(&output), stdout(&as_it_is), "{arguments:?}, form {form}: {}", stderr(&output));
+        }
+
+        for unmarked in [little, big] {
+            fs::write(&same, unmarked).expect("written");
+            let output = run();
+            exits(&output, 2);
+            assert!(stderr(&output).contains("UTF-16 without a byte order mark"), "{}", stderr(&output));
         }
     }
 }

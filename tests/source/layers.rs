@@ -24,6 +24,7 @@ const fn module(name: &'static str, floor: u32, sees: &'static [&str], never: &'
 const FLOORS: &[Module] = &[
     module("time", 0, &[], &[]),
     module("text", 0, &[], &[]),
+    module("encoding", 0, &[], &[]),
     module("collections", 0, &[], &[]),
     module("ids", 0, &["collections"], &[]),
     module("rng", 0, &["time"], &[]),

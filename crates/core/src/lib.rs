@@ -20,6 +20,7 @@ pub mod client;
 pub mod collections;
 pub mod cpu;
 pub mod disk;
+pub mod encoding;
 pub mod history;
 pub mod host;
 pub mod ids;

@@ -25,7 +25,6 @@ pub use crate::run::progress::Progress;
 pub use crate::run::repeat::{is_repeated, repeat};
 pub use crate::run::shrink_attempts::attempts_like;
 pub use crate::run::shrunk;
-pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, open_text, read_text};
-pub use crate::run::text_files::{MARK, error, open, read_limited};
+pub use crate::run::text_files::{FileError, TextError, error, is_standard_input, open_text, read_text};
 pub use crate::run::trial::{judged_trial, watched_trial};
 pub use crate::run::unreachable_coverage::out_of_reach;

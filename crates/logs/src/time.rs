@@ -1,5 +1,9 @@
 //! Times and durations, as logs write them and as reports show them.
 
+use jiff::Timestamp;
+use jiff::civil::{Date, DateTime, date};
+use jiff::fmt::rfc2822::DateTimeParser;
+use jiff::tz::Offset;
 use serde::{Serialize, Serializer};
 use std::fmt;
 use std::ops::{Add, Div, Mul, Sub};
@@ -18,7 +22,7 @@ pub(crate) const MINUTE: Span = Span(60 * SECOND.0);
 pub(crate) const DAY: Span = Span(1_440 * MINUTE.0);
 
 /// The year of times that have none. It is a leap year, and older than Raft.
-const NO_YEAR: i64 = 2000;
+const NO_YEAR: i16 = 2000;
 
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -42,12 +46,6 @@ const FOREIGN_MONTHS: [&str; 12] = [
 /// Maximum length of the name of a month, in bytes.
 const LONGEST_MONTH: usize = 6;
 
-/// The calendar repeats after an era of 400 years, which has this many days.
-const DAYS_OF_ERA: i64 = 146_097;
-
-/// The days from 1 March of the year 0 to 1 January 1970.
-const DAYS_BEFORE_1970: i64 = 719_468;
-
 impl Time {
     /// Before and after every time in a log, with room for arithmetic.
     pub(crate) const FIRST: Self = Self(i64::MIN / 8);
@@ -66,24 +64,16 @@ impl Time {
 
     /// The day, such as `2026-01-05`, or `Jan 5` if the logs name no year. Empty if the time is not known.
     pub fn day(self) -> String {
-        let (year, month, day) = self.civil();
-        if !self.is_known() {
-            String::new()
-        } else if self.has_year() {
-            format!("{year}-{month:02}-{day:02}")
-        } else {
-            format!("{} {day}", MONTHS[month as usize - 1])
-        }
+        self.formatted(if self.has_year() { "%Y-%m-%d" } else { "%b %-d" })
     }
 
     /// The time of day, such as `07:57:52.177`. Empty if the time is not known.
     pub fn clock(self) -> String {
-        if !self.is_known() {
-            return String::new();
-        }
-        let millis = self.0.rem_euclid(DAY.0) / 1_000;
-        let seconds = millis / 1_000;
-        format!("{:02}:{:02}:{:02}.{:03}", seconds / 3_600, seconds / 60 % 60, seconds % 60, millis % 1_000)
+        self.formatted("%H:%M:%S%.3f")
+    }
+
+    fn formatted(self, format: &str) -> String {
+        if self.is_known() { self.civil().strftime(format).to_string() } else { String::new() }
     }
 
     /// The time this many microseconds later.
@@ -94,44 +84,39 @@ impl Time {
 
     /// Reads the date of an HTTP header, such as `Mon, 05 Jan 2026 10:00:00 GMT`.
     pub(crate) fn parse_http(text: &str) -> Option<Self> {
-        let [_, day, month, year, clock] = crate::text::scan(text, "*, * * * * GMT")?;
-        let month = MONTHS.iter().position(|name| *name == month)? + 1;
-        Some(Stamp::parse(&format!("{year}-{month:02}-{day}T{clock}Z"))?.0.time)
+        let timestamp = DateTimeParser::new().relaxed_weekday(true).parse_timestamp(text.trim()).ok()?;
+        Some(Self(timestamp.as_microsecond()))
     }
 
     pub(crate) fn has_year(self) -> bool {
-        !(days(NO_YEAR - 1, 1, 1)..days(NO_YEAR + 10, 1, 1)).contains(&self.0.div_euclid(DAY.0))
+        !(Self::start_of(date(NO_YEAR - 1, 1, 1))..Self::start_of(date(NO_YEAR + 10, 1, 1))).contains(&self)
     }
 
     /// The same day and time in the year that brings it nearest to `other`.
     pub(crate) fn in_year_near(self, other: Self) -> Self {
-        let (_, month, day) = self.civil();
-        let (year, ..) = other.civil();
-        let moved = |year| Self(days(year, month, day) * DAY.0 + self.0.rem_euclid(DAY.0));
-        (year - 1..=year + 1).map(moved).min_by_key(|time| (*time - other).abs()).unwrap_or(self)
+        // Counting from the start of the month turns a leap day into 1 March where there is none.
+        let month = self.civil().date().first_of_month();
+        let into_month = self - Self::start_of(month);
+        let in_year = |year| Some(Self::start_of(Date::new(year, month.month(), 1).ok()?) + into_month);
+
+        let year = other.civil().year();
+        (year - 1..=year + 1).filter_map(in_year).min_by_key(|time| (*time - other).abs()).unwrap_or(self)
     }
 
-    /// Year, month and day, by Howard Hinnant's `civil_from_days`.
-    fn civil(self) -> (i64, i64, i64) {
-        let days = self.0.div_euclid(DAY.0) + DAYS_BEFORE_1970;
-        let era = days.div_euclid(DAYS_OF_ERA);
-        let of_era = days.rem_euclid(DAYS_OF_ERA);
+    fn start_of(day: Date) -> Self {
+        Self(day.duration_since(date(1970, 1, 1)).as_secs() * SECOND.0)
+    }
 
-        // Years begin in March here, so that a leap day is the last day of its year.
-        let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
-        let of_year = of_era - (365 * year + year / 4 - year / 100);
-
-        // From March on, every five months have 153 days.
-        let from_march = (5 * of_year + 2) / 153;
-        let month = (from_march + 2) % 12 + 1;
-        (year + era * 400 + i64::from(month <= 2), month, of_year - (153 * from_march + 2) / 5 + 1)
+    /// The date and the time of day in UTC. Times beyond the calendar get its last moment.
+    fn civil(self) -> DateTime {
+        Offset::UTC.to_datetime(Timestamp::from_microsecond(self.0).unwrap_or(Timestamp::MAX))
     }
 }
 
 /// The number of the month that a word of syslog names. `journalctl` writes it in its user's language.
-fn month(word: &str) -> Option<i64> {
+fn month(word: &str) -> Option<i8> {
     if let Some(at) = MONTHS.iter().position(|month| *month == word) {
-        return Some(at as i64 + 1);
+        return Some(at as i8 + 1);
     }
     if let Some(number) = word.strip_suffix(['月', '월']) {
         return number.parse().ok().filter(|month| (1..=12).contains(month));
@@ -139,15 +124,7 @@ fn month(word: &str) -> Option<i64> {
 
     let word = word.trim_end_matches('.').to_lowercase();
     let at = FOREIGN_MONTHS.iter().position(|spellings| spellings.split(' ').any(|known| known == word))?;
-    Some(at as i64 + 1)
-}
-
-/// Days since 1970, by Howard Hinnant's `days_from_civil`.
-const fn days(year: i64, month: i64, day: i64) -> i64 {
-    let year = if month <= 2 { year - 1 } else { year };
-    let of_era = year.rem_euclid(400);
-    let of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    year.div_euclid(400) * DAYS_OF_ERA + of_era * 365 + of_era / 4 - of_era / 100 + of_year - DAYS_BEFORE_1970
+    Some(at as i8 + 1)
 }
 
 impl Span {
@@ -217,7 +194,8 @@ impl Stamp {
         let fraction = cursor.fraction();
         let zone = cursor.zone();
 
-        let time = Time(date * DAY.0 + seconds * SECOND.0 + fraction.unwrap_or(0)) - zone.unwrap_or_default();
+        let time = Time::start_of(date) + Span(seconds * SECOND.0 + fraction.unwrap_or(0))
+            - zone.unwrap_or_default();
         Some((Self { time, has_zone: zone.is_some(), coarse: fraction.is_none() }, cursor.0))
     }
 
@@ -279,13 +257,13 @@ impl Cursor<'_> {
         Some(number)
     }
 
-    /// Reads a date such as `2026-01-05`, `2026/01/05` or `Jan  5`, as days since 1970.
-    fn date(&mut self) -> Option<i64> {
+    /// Reads a date such as `2026-01-05`, `2026/01/05` or `Jan  5`.
+    fn date(&mut self) -> Option<Date> {
         if let Some(year) = self.number(4, 2_200) {
             self.one_of(b"-/")?;
-            let month = self.number(2, 12).filter(|month| *month > 0)?;
+            let month = self.number(2, 12)?;
             self.one_of(b"-/")?;
-            return Some(days(year, month, self.number(2, 31)?));
+            return Date::new(year as i16, month as i8, self.number(2, 31)? as i8).ok();
         }
 
         // syslog has no year, and pads the day with a space.
@@ -293,7 +271,7 @@ impl Cursor<'_> {
         let (word, rest) = self.0.split_at(end);
         self.0 = rest.trim_start_matches(' ');
         let day = self.number(2, 31).or_else(|| self.number(1, 9))?;
-        Some(days(NO_YEAR, month(word)?, day))
+        Date::new(NO_YEAR, month(word)?, day as i8).ok()
     }
 
     /// Reads the fraction of a second, such as `.25`, as microseconds.
@@ -353,9 +331,8 @@ impl Serialize for Time {
         if !self.is_known() {
             return to.serialize_none();
         }
-        let (year, month, day) = self.civil();
-        let year = if self.has_year() { year.to_string() } else { "-".into() };
-        to.collect_str(&format_args!("{year}-{month:02}-{day:02}T{}Z", self.clock()))
+        let format = if self.has_year() { "%Y-%m-%dT%H:%M:%S%.3fZ" } else { "--%m-%dT%H:%M:%S%.3fZ" };
+        to.collect_str(&self.civil().strftime(format))
     }
 }
 

@@ -9,13 +9,13 @@ use super::meanings::Meaning;
 use super::node_facts::NodeFacts;
 use super::origins::Origins;
 use super::packed::{Effort, Streams};
+use squall_core::check::Trail;
 use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::replica::{Change, Content, ReadRight, Role, Software, TransferStep};
 use squall_core::time::Time;
 use squall_core::trace::{
-    Backlog, Body, BreakerState, Loss, MembersPart, Observer, Operation, Outcome, Record, Rejection, Trail,
-    digest,
+    Backlog, Body, BreakerState, Loss, MembersPart, Observer, Operation, Outcome, Record, Rejection, digest,
 };
 use squall_fuzzer::runner::kind_name;
 use std::collections::BTreeMap;

@@ -4,7 +4,7 @@
 use super::{Header, Sample, Seeds};
 use crate::system::files::files_in;
 use serde::de::IgnoredAny;
-use squall_fuzzer::runner::{FileError, MARK, Text, error, open_text};
+use squall_fuzzer::runner::{FileError, error, open_text};
 use std::fs::{File, TryLockError};
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -136,10 +136,9 @@ fn runs(text: &[u8], header: &Header, seeds: &Seeds) -> Result<Vec<Sample>, Stri
 }
 
 /// Reads a results file line by line.
-#[derive(Debug)]
 pub(crate) struct ResultsReader {
     path: PathBuf,
-    lines: BufReader<Text>,
+    lines: BufReader<Box<dyn Read>>,
     header: Header,
     /// Number of lines read.
     number: u64,
@@ -157,8 +156,7 @@ impl ResultsReader {
         let first = whole_line(&mut lines, &mut number)
             .map_err(|why| error(path, format!("line {number}: {why}")))?;
         let first = first.ok_or_else(|| error(path, "is empty, not a results file"))?;
-        let header = Header::parse(first.trim_start_matches(MARK))
-            .map_err(|why| error(path, format!("line {number}: {why}")))?;
+        let header = Header::parse(&first).map_err(|why| error(path, format!("line {number}: {why}")))?;
         Ok(Self { path: path.to_owned(), lines, header, number, last: None })
     }
 

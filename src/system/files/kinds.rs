@@ -17,7 +17,7 @@ use super::seal::{Seal, Syntax, is_edited_document};
 use super::unmarked;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
-use squall_fuzzer::runner::MARK;
+use squall_core::encoding::{decoded, lossy_text};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
@@ -146,9 +146,9 @@ impl Kind {
 
         let seal = if is_sealed { Seal::of_text(&text) } else { Seal::Missing };
         let is_edited = match self {
-            Self::Page | Self::Picture | Self::Json | Self::Table => std::fs::read(path).is_ok_and(|whole| {
-                is_edited_document(String::from_utf8_lossy(&whole).trim_start_matches(MARK))
-            }),
+            Self::Page | Self::Picture | Self::Json | Self::Table => {
+                File::open(path).and_then(lossy_text).is_ok_and(|whole| is_edited_document(&whole))
+            }
             _ => seal == Seal::Broken || seal == Seal::Intact(Syntax::Planned) && self != Self::Planned,
         };
         if is_edited {
@@ -245,15 +245,12 @@ fn ends(path: &Path, limit: u64) -> io::Result<String> {
         file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(limit).max(limit)))?;
         file.take(limit).read_to_end(&mut bytes)?;
     }
-    Ok(String::from_utf8_lossy(&bytes).trim_start_matches(MARK).to_owned())
+    lossy_text(&bytes[..])
 }
 
 /// The keys of a file that is one JSON object and nothing else.
 fn keys(path: &Path) -> Option<Keys> {
-    let mut file = BufReader::new(File::open(path).ok()?);
-    if file.fill_buf().ok()?.starts_with(MARK.to_string().as_bytes()) {
-        file.consume(MARK.len_utf8());
-    }
+    let mut file = BufReader::new(File::open(path).and_then(decoded).ok()?);
 
     // Serde would also take the items of a list for the fields.
     file.fill_buf().ok()?.trim_ascii_start().starts_with(b"{").then(|| serde_json::from_reader(file).ok())?

@@ -314,7 +314,6 @@ fn new_file_in(folder: &Path) -> io::Result<NamedTempFile> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_fuzzer::runner::{open, read_limited};
 
     #[test]
     fn a_file_is_replaced_completely_or_not_at_all() {
@@ -370,13 +369,5 @@ mod tests {
         let inside = folder.path().join("missing").join("report.txt");
         let message = NewFile::create(&inside).expect_err("no folder").to_string();
         assert!(message.starts_with(&format!("{}: can't be written", inside.display())), "{message}");
-        let read_scenario =
-            |path: &Path, limit| read_limited(open(path, "scenario")?, path, limit, "scenario");
-        let message = read_scenario(folder.path(), 10).expect_err("a folder").to_string();
-        assert!(message.ends_with("is a folder; name a scenario file in it"), "{message}");
-        let long = folder.path().join("long");
-        fs::write(&long, [b' '; 11]).expect("written");
-        assert!(read_scenario(&long, 10).is_err());
-        assert!(read_scenario(&long, 11).is_ok());
     }
 }

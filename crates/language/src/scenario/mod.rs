@@ -74,7 +74,6 @@ use document::{Document, Mistake};
 use notes::Notes;
 use reader::Reader;
 use squall_core::plan::{Implementation, Plan, Profile};
-use std::fmt;
 use vocabulary::Language;
 
 /// The longest scenario that is read, in bytes.
@@ -183,9 +182,9 @@ fn meaning_of<S: Shape, T>(
 ) -> Result<(T, Vec<Warning>), Errors> {
     let refuse = |problem| Err(Errors { problems: vec![problem], more: 0, warnings: Vec::new() });
     if text.len() > MAX_BYTES {
-        let error = DecodeError::TooLong { bytes: text.len() };
+        let message = format!("a scenario of {} bytes is too long: at most {MAX_BYTES} are read", text.len());
         let help = "a scenario describes a run, and doesn't list its events".to_string();
-        return refuse(Problem::new(String::new(), None, error.to_string(), help));
+        return refuse(Problem::new(String::new(), None, message, help));
     }
     let document = Document::new(text).spelt_out::<S>();
     if let Some(problem) = language::other(&document, language) {
@@ -230,57 +229,4 @@ fn unknown_format(document: &Document<'_>) -> Option<Mistake> {
         _ => words.into(),
     };
     Some(Mistake { place, message: "this format is unknown".to_string(), help })
-}
-
-/// Why the bytes of a file are no text of a scenario.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DecodeError {
-    /// Longer than [`MAX_BYTES`].
-    TooLong {
-        /// How long it is.
-        bytes: usize,
-    },
-    /// Not UTF-8.
-    NotUtf8 {
-        /// Where the first such byte is, from 0.
-        offset: usize,
-        /// In which line, from 1.
-        line: usize,
-        /// The byte.
-        byte: u8,
-    },
-}
-
-impl fmt::Display for DecodeError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::TooLong { bytes } => {
-                write!(f, "a scenario of {bytes} bytes is too long: at most {MAX_BYTES} are read")
-            }
-            Self::NotUtf8 { line, offset, byte } => write!(
-                f,
-                "line {line} is not UTF-8: byte {offset} of the file, {byte:#04x}, belongs to no character"
-            ),
-        }
-    }
-}
-
-impl std::error::Error for DecodeError {}
-
-/// The text that the bytes of a file are; a byte order mark at their head is left out.
-///
-/// # Errors
-/// If they are too many or not UTF-8.
-pub fn decode(bytes: &[u8]) -> Result<&str, DecodeError> {
-    if bytes.len() > MAX_BYTES {
-        return Err(DecodeError::TooLong { bytes: bytes.len() });
-    }
-    match std::str::from_utf8(bytes) {
-        Ok(text) => Ok(text.strip_prefix('\u{feff}').unwrap_or(text)),
-        Err(error) => {
-            let offset = error.valid_up_to();
-            let line = 1 + bytes[..offset].iter().filter(|&&byte| byte == b'\n').count();
-            Err(DecodeError::NotUtf8 { offset, line, byte: bytes[offset] })
-        }
-    }
 }

@@ -176,13 +176,7 @@ fn what_is_left_out_is_as_documented() {
 }
 
 #[test]
-fn bytes_that_are_no_text_are_told_by_place() {
-    assert_eq!(decode("\u{feff}(größe)".as_bytes()), Ok("(größe)"));
-    let error = decode(b"(\n  name: \"gr\xf6\xdfe\"").expect_err("Latin-1");
-    assert_eq!(error, DecodeError::NotUtf8 { offset: 13, line: 2, byte: 0xf6 });
-    assert_eq!(error.to_string(), "line 2 is not UTF-8: byte 13 of the file, 0xf6, belongs to no character");
-    let long = vec![b' '; MAX_BYTES + 1];
-    assert_eq!(decode(&long), Err(DecodeError::TooLong { bytes: MAX_BYTES + 1 }));
+fn a_text_that_is_too_long_is_refused() {
     let errors = read(&" ".repeat(MAX_BYTES + 1)).expect_err("too long");
     assert!(errors.render("x.ron", "", false).contains("1048577 bytes is too long"));
 }
@@ -349,7 +343,6 @@ proptest! {
     #[test]
     fn no_bytes_do_harm(bytes in vec(any::<u8>(), 0..400)) {
         survives(&String::from_utf8_lossy(&bytes));
-        let _ = decode(&bytes);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::io::{self, Read};
 
 /// Whether the first bytes of a file are an array of objects on one line.
 pub(super) fn begins(head: &[u8]) -> bool {
-    let head = head.strip_prefix("\u{feff}".as_bytes()).unwrap_or(head).trim_ascii();
+    let head = head.trim_ascii();
     let has_objects = head.strip_prefix(b"[").is_some_and(|rest| rest.trim_ascii_start().starts_with(b"{\""));
     has_objects && !head.contains(&b'\n')
 }

@@ -27,7 +27,8 @@ const LONGEST_WORD: usize = 100;
 /// Words of a prefix that don't name a source.
 const FILLERS: [&str; 11] = ["stdout", "stderr", "F", "P", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
-/// What may stand between the parts of a prefix, or before a quoted line.
+/// What may stand between the parts of a prefix, or before a quoted line. Files that were joined leave their
+/// byte order marks at the starts of lines.
 const PADDING: [char; 7] = [' ', '\t', '\0', '\u{feff}', '|', '>', '`'];
 
 /// Whose logger an entry looks like.

@@ -1,7 +1,8 @@
-//! From bytes to lines: gzip, UTF-16, line ends, answers of Prometheus' query API, and limits.
+//! From bytes to lines: gzip, line ends, answers of Prometheus' query API, and limits.
 
 use super::{Unreadable, array, query};
 use flate2::read::MultiGzDecoder;
+use squall_core::encoding::decoded;
 use std::cell::Cell;
 use std::io::{self, BufRead, BufReader, Read};
 
@@ -35,8 +36,8 @@ pub(super) fn lines(
     mut each: impl FnMut(&str, bool) -> Result<(), Unreadable>,
 ) -> Result<Option<io::Error>, Unreadable> {
     let packed = Cell::new(0);
-    let input = decoded(Box::new(Counted(input, &packed)))?;
-    let (head, input) = with_line_feeds(input);
+    let input = unpacked(Box::new(Counted(input, &packed)))?;
+    let (head, input) = with_line_feeds(Box::new(decoded(input)?));
 
     // An answer may be one line of many megabytes, so it has to be recognised before lines are cut.
     if let Some(start) = query::start_of_answer(&head) {
@@ -97,8 +98,8 @@ fn read_part_of_line(reader: &mut impl BufRead, into: &mut Vec<u8>) -> io::Resul
 
 type Bytes<'a> = Box<dyn Read + 'a>;
 
-/// The input, unpacked and in UTF-8.
-fn decoded(input: Bytes<'_>) -> Result<Bytes<'_>, Unreadable> {
+/// The input, unpacked if it is gzip.
+fn unpacked(input: Bytes<'_>) -> Result<Bytes<'_>, Unreadable> {
     let (mut head, mut input) = peeked(input)?;
     if head.starts_with(b"\x1f\x8b") {
         (head, input) = peeked(Box::new(MultiGzDecoder::new(input)))?;
@@ -106,14 +107,7 @@ fn decoded(input: Bytes<'_>) -> Result<Bytes<'_>, Unreadable> {
     if let Some((_, what, command)) = FOREIGN.iter().find(|(magic, ..)| head.starts_with(magic)) {
         return Err(Unreadable::new(format!("it is {what}"), format!("run `{command} | squall diagnose -`")));
     }
-
-    // UTF-16 begins with a byte order mark, or shows in the zeros between ASCII letters.
-    let unit = match head[..] {
-        [0xff, 0xfe, ..] | [1..=127, 0, 1..=127, 0, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] | [0, 1..=127, 0, 1..=127, ..] => u16::from_be_bytes,
-        _ => return Ok(input),
-    };
-    Ok(Box::new(Utf16 { input, unit, ready: io::Cursor::default() }))
+    Ok(input)
 }
 
 /// The first bytes, and the whole input.
@@ -181,24 +175,5 @@ impl Read for LineFeeds<'_> {
 
         // Nothing at all would mean the end of the input.
         if kept == 0 && length > 0 { self.read(into) } else { Ok(kept) }
-    }
-}
-
-/// UTF-16, as PowerShell writes it, read as UTF-8.
-struct Utf16<'a> {
-    input: Bytes<'a>,
-    unit: fn([u8; 2]) -> u16,
-    ready: io::Cursor<Vec<u8>>,
-}
-
-impl Read for Utf16<'_> {
-    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        if self.ready.fill_buf()?.is_empty() {
-            let mut bytes = Vec::new();
-            self.input.by_ref().take(1 << 16).read_to_end(&mut bytes)?;
-            let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(self.unit).collect();
-            self.ready = io::Cursor::new(String::from_utf16_lossy(&units).into_bytes());
-        }
-        self.ready.read(into)
     }
 }

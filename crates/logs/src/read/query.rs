@@ -46,7 +46,7 @@ const SIGNATURES: [(&str, &str); 4] = [
 
 /// Where the answer begins in the first bytes of a file, if the file has one. Lines end with a line feed.
 pub(super) fn start_of_answer(head: &[u8]) -> Option<usize> {
-    let mut body = head.strip_prefix("\u{feff}".as_bytes()).unwrap_or(head);
+    let mut body = head;
 
     // `curl -i` writes headers first, and those of each redirect before them.
     while body.starts_with(b"HTTP/") {

@@ -71,16 +71,14 @@ pub fn read(text: &str) -> Result<History, Mistakes> {
 /// # Errors
 /// As those of [`read`].
 pub fn transcribe(text: &str) -> Result<Transcript, Mistakes> {
-    // Some programs begin a text with a byte order mark.
-    let from = if text.starts_with(BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len_utf8() } else { 0 };
-    let Some(form) = Form::of(&text[from..]) else {
-        return Err(Mistakes { first: vec![unknown(text, from)], more: 0 });
+    let Some(form) = Form::of(text) else {
+        return Err(Mistakes { first: vec![unknown(text)], more: 0 });
     };
-    let layout = Layout::detect(maps(text, from, form).filter_map(Result::ok));
+    let layout = Layout::detect(maps(text, form).filter_map(Result::ok));
     let mut reader = Reader::new(form);
     let mut events = Vec::new();
     let mut refused = Vec::new();
-    for event in maps(text, from, form) {
+    for event in maps(text, form) {
         let event = event.and_then(|(place, value)| {
             let Value::Map(map) = &value else { return Ok(None) };
             Fields { place, map }.event(&layout, &mut reader.values, &mut reader.keys)
@@ -101,12 +99,10 @@ pub fn transcribe(text: &str) -> Result<Transcript, Mistakes> {
     Ok(Transcript { warnings: warning.into_iter().collect(), ..transcript })
 }
 
-const BYTE_ORDER_MARK: char = '\u{feff}';
-
 /// The lines of a text that are not blank, without surrounding blanks.
-fn lines_of(text: &str, from: usize) -> impl Iterator<Item = Place> {
-    let mut next = from;
-    let lines = (1..).zip(text[from..].split_inclusive('\n')).map(move |(line, whole)| {
+fn lines_of(text: &str) -> impl Iterator<Item = Place> {
+    let mut next = 0;
+    let lines = (1..).zip(text.split_inclusive('\n')).map(move |(line, whole)| {
         let start = next + (whole.len() - whole.trim_start().len());
         next += whole.len();
         Place { line, start, end: start + whole.trim().len() }
@@ -115,9 +111,9 @@ fn lines_of(text: &str, from: usize) -> impl Iterator<Item = Place> {
 }
 
 /// The mistake of a text that has no known form.
-fn unknown(text: &str, from: usize) -> Mistake {
-    match lines_of(text, from).next() {
-        None => nothing(text, from),
+fn unknown(text: &str) -> Mistake {
+    match lines_of(text).next() {
+        None => nothing(text),
         Some(place) => no_history(place, &text[place.start..place.end]),
     }
 }
@@ -127,8 +123,8 @@ fn no_history(place: Place, found: &str) -> Mistake {
 }
 
 /// The mistake of a text without operations.
-fn nothing(text: &str, from: usize) -> Mistake {
-    let place = lines_of(text, from).next().unwrap_or(Place { line: 1, start: from, end: from });
+fn nothing(text: &str) -> Mistake {
+    let place = lines_of(text).next().unwrap_or(Place { line: 1, start: 0, end: 0 });
     let help = format!("{}; a run without clients has an empty one", describe_all());
     Mistake::with_message(place, "there are no operations to judge".into()).help(help)
 }
@@ -137,11 +133,11 @@ fn nothing(text: &str, from: usize) -> Mistake {
 type Parsed<'a> = Result<(Place, Value<'a>), Refused>;
 
 /// The maps of the events of a text.
-fn maps(text: &str, from: usize, form: Form) -> Box<dyn Iterator<Item = Parsed<'_>> + '_> {
+fn maps(text: &str, form: Form) -> Box<dyn Iterator<Item = Parsed<'_>> + '_> {
     if form == Form::JepsenLog {
-        return Box::new(lines_of(text, from).filter_map(|line| lines::event(text, line)));
+        return Box::new(lines_of(text).filter_map(|line| lines::event(text, line)));
     }
-    let mut parser = Parser::new(text, from, 1, form == Form::JsonLines);
+    let mut parser = Parser::new(text, 0, 1, form == Form::JsonLines);
     let (mut are_any, mut mistakes, mut is_over) = (false, 0, false);
     Box::new(std::iter::from_fn(move || {
         if is_over {
@@ -358,7 +354,7 @@ impl Reader {
     /// The history of this text. Operations without a return are open.
     fn transcript(mut self, text: &str, layout: &Layout) -> Result<Transcript, Mistakes> {
         if self.places.is_empty() && self.mistakes.first.is_empty() {
-            self.mistakes.note(nothing(text, 0));
+            self.mistakes.note(nothing(text));
         }
         if !self.mistakes.first.is_empty() {
             self.mistakes.first.sort_shared_by_key(|mistake| mistake.place.start as u64);
