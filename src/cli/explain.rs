@@ -10,7 +10,8 @@ use crate::system::files::kinds::Kind;
 use crate::system::files::seal::sealed;
 use crate::system::files::write_file;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner;
+use squall_fuzzer::fuzz::Strategy;
+use squall_fuzzer::runner::{self, Hunt};
 use squall_judges::report::Report;
 use squall_judges::report::format::counted;
 use squall_language::scenario::Meant;
@@ -138,7 +139,7 @@ fn many(arguments: &Arguments, seeds: &Range<u64>, output: &Output) -> Result<St
     let causes = match inputs::either(file, *whose, output)? {
         Meant::Scenario(plan) => Causes::count(seeds, &|seed| Plan { seed, ..(*plan).clone() }, threads),
         Meant::Profile(profile) => {
-            let hunt = inputs::hunt(&profile, file, output);
+            let hunt = Hunt::new(&profile, Strategy::Blind);
             Causes::count(seeds, &|seed| hunt.hunter().plan(seed), threads)
         }
     };

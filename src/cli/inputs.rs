@@ -177,7 +177,7 @@ pub(super) fn one_run(
         ))),
         (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
         (Meant::Profile(profile), Some(seed)) => {
-            let mut hunt = hunt(&profile, name, output);
+            let mut hunt = Hunt::new(&profile, Strategy::Blind);
             hunt.recover_within = drawing.recover_within.or(hunt.recover_within);
             if drawing.learn {
                 (hunt.strategy, hunt.events, hunt.has_blame) = (Strategy::Learning, events, false);
@@ -195,16 +195,6 @@ pub(super) fn one_run(
             name.display()
         ))),
     }
-}
-
-/// The blind hunt in a profile that was read from this file, or has this name.
-pub(super) fn hunt<'a>(profile: &'a Profile, name: &Path, output: &Output) -> Hunt<'a> {
-    let mut hunt = Hunt::new(profile, Strategy::Blind);
-    if let Ok(text) = text_of(name, &[Language::Profile], output) {
-        hunt.recover_within = scenario::recover_within(&text);
-        hunt.transport = scenario::transport(&text);
-    }
-    hunt
 }
 
 /// Reads a file in one of these languages with `read`. Prints warnings to standard error.

@@ -8,6 +8,8 @@ use super::{Failure, Output, Status, answer, inputs};
 use crate::fuzz::score::overlapping_faults;
 use crate::fuzz::score::tally::{self, Tally};
 use squall_core::plan::Plan;
+use squall_fuzzer::fuzz::Strategy;
+use squall_fuzzer::runner::Hunt;
 use squall_language::scenario::Meant;
 use std::path::PathBuf;
 
@@ -62,8 +64,8 @@ pub(super) fn command(arguments: &Arguments, output: &Output) -> Result<Status, 
         }
     }
 
-    let hunt = match (&meant, &arguments.file) {
-        (Some(Meant::Profile(profile)), Some(file)) => Some(inputs::hunt(profile, file, output)),
+    let hunt = match &meant {
+        Some(Meant::Profile(profile)) => Some(Hunt::new(profile, Strategy::Blind)),
         _ => None,
     };
     let plan_of = |seed: u64| match (&meant, &hunt) {

@@ -122,7 +122,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     work.carry_out(arguments.jobs.threads(), arguments.quiet)?;
     let wall_ns = watch.nanos();
 
-    let base = study.base.as_ref().map_or(String::new(), scenario::write);
+    let base = study.base.as_ref().map_or(String::new(), |plan| scenario::write(&plan.without_sites()));
     let results = Results { scenario: base, ..Results::new(&study, work.finished()) };
     print(&results, arguments, wall_ns, output)?;
     if !results.are_complete() {

@@ -288,7 +288,8 @@ fn the_user_names_the_bound() {
     let (profile, software) = (shipped("equal-timers"), software(Timers::Fixed(5_000), false, None));
     assert!(first_failure(hunt_over(software, &profile, Strategy::Blind), 5).is_none());
     let text = SHORT_RUNS.replace("settle:", "recover_within: \"40s\", settle:");
-    assert_eq!(squall_language::scenario::recover_within(&text), Some(Duration::from_secs(40)));
+    let (profile, _) = squall_language::scenario::read_profile(&text).expect("a profile");
+    assert_eq!(Hunt::new(&profile, Strategy::Blind).recover_within, Some(Duration::from_secs(40)));
 }
 
 #[test]

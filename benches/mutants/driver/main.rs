@@ -52,7 +52,7 @@ fn hunt(seeds: u64, seconds: u64) -> ExitCode {
     let text = scenario::shipped::profile("default").expect("it comes with Squall");
     let (profile, _) = scenario::read_profile(text).expect("it is valid");
     let mut hunt = Hunt::new(&profile, Strategy::Learning);
-    hunt.recover_within = scenario::recover_within(text);
+
     hunt.has_blame = false;
 
     let began = Instant::now();

@@ -225,7 +225,7 @@ impl Storm {
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Report)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
-        let (mut ranges, text) = read_profile(profile);
+        let mut ranges = read_profile(profile);
         ranges.implementation = self.implementation().unwrap_or(ranges.implementation);
         let seeds = chosen_seeds().unwrap_or(seeds);
         let cores = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
@@ -241,12 +241,10 @@ impl Storm {
             (has_failed.then_some((seed, plan, report)), lacking, owed, effects)
         };
         let nanos = |bound: Duration| u64::try_from(bound.as_nanos()).unwrap_or(u64::MAX);
-        let recover_within = self
-            .recover_within
-            .map(|it| time::Duration::from_nanos(nanos(it)))
-            .or(scenario::recover_within(&text));
-        let transport = scenario::transport(&text);
-        let hunt = Hunt { recover_within, transport, ..Hunt::new(&ranges, self.strategy) };
+        let recover_within =
+            self.recover_within.map(|it| time::Duration::from_nanos(nanos(it))).or(ranges.recover_within);
+
+        let hunt = Hunt { recover_within, ..Hunt::new(&ranges, self.strategy) };
         hunt.note_on_timers().iter().for_each(|note| eprintln!("{profile}: {note}"));
         let (mut leaders, mut progress) = (0, 0);
         let mut reached = std::collections::BTreeSet::new();
@@ -468,14 +466,14 @@ fn read_text(path: &Path) -> String {
 }
 
 /// Reads the profile with this name that comes with Squall, or else from this file, with its text.
-fn read_profile(profile: &str) -> (Profile, String) {
+fn read_profile(profile: &str) -> Profile {
     let text = match scenario::shipped::profile(profile) {
         Some(text) => text.to_owned(),
         None if Path::new(profile).exists() => read_text(Path::new(profile)),
         None => panic!("there is no profile or file {profile}"),
     };
     match scenario::read_profile(&text) {
-        Ok((profile, _)) => (profile, text),
+        Ok((profile, _)) => profile,
         Err(errors) => panic!("{}", errors.render(profile, &text, false)),
     }
 }

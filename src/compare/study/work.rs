@@ -250,7 +250,7 @@ fn shared_threshold(study: &Study, threads: usize) -> Option<Duration> {
 /// The settings on which the samples of a cell depend, as text.
 fn settings(cell: &Cell, late_after: Option<Duration>) -> String {
     let threshold = late_after.map(|threshold| format!("late after {threshold}"));
-    scenario::write(&cell.plan) + &threshold.unwrap_or_default()
+    scenario::write(&cell.plan.without_sites()) + &threshold.unwrap_or_default()
 }
 
 /// The file of the cell with this key.

@@ -52,7 +52,7 @@ impl Setup {
 
 impl OfferedLoad {
     fn of(plan: &Plan) -> Option<Self> {
-        let mut rest = Plan { name: String::new(), about: String::new(), seed: 0, ..plan.clone() };
+        let mut rest = Plan { name: String::new(), about: String::new(), seed: 0, ..plan.without_sites() };
         rest.expectations.clear();
 
         let clients = rest.clients.as_mut()?;

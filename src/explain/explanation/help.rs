@@ -228,7 +228,8 @@ impl Help {
     /// The text of the scenario with the measure at this place of the ranking.
     pub(crate) fn scenario(&self, place: usize) -> Option<String> {
         let measure = &self.ranking.helps.get(place)?.0.measure;
-        let plan = Plan { about: format!("With {}.", measure.name), found: None, ..measure.plan.clone() };
+        let plan =
+            Plan { about: format!("With {}.", measure.name), found: None, ..measure.plan.without_sites() };
         Some(format!(
             "// Made by `squall explain`. The remedy names the nodes and times of seed {}.\n{}",
             self.first,

@@ -5,7 +5,6 @@ use squall_core::plan::Profile;
 use squall_fuzzer::fuzz::{Drawn, Strategy};
 use squall_fuzzer::runner::Hunt;
 use squall_judges::report::{option_for, program_for, shell_word};
-use squall_language::scenario;
 
 impl Campaign {
     /// The campaign that this header describes, without runs. `first` is its first seed.
@@ -15,8 +14,8 @@ impl Campaign {
         let command = format!("{program} fuzz {}{}", shell_word(&header.named), option_for(implementation));
 
         let mut campaign = Self::new(&header.profile, command + &header.options(), first, shard);
-        campaign.transport = scenario::transport(&header.text);
-        campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));
+
+        campaign.recover_within = header.recover_within.or(profile.recover_within);
         campaign.implementation = implementation;
         campaign.strategy = header.strategy();
         campaign.series = header.series;
@@ -30,7 +29,7 @@ impl Campaign {
     pub(crate) const fn hunt<'a>(&self, profile: &'a Profile) -> Hunt<'a> {
         let mut hunt = Hunt::new(profile, self.strategy);
         hunt.events = self.events;
-        hunt.transport = self.transport;
+
         hunt.recover_within = self.recover_within;
         if let Some(series) = self.series {
             hunt.series = series;

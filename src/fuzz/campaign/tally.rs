@@ -6,7 +6,7 @@ use super::sample::Sample;
 use super::seeds::Shard;
 use crate::experiment::batch::Figures;
 use crate::experiment::verdict::Total;
-use squall_core::plan::{Implementation, Plan, Profile, Transport};
+use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
 use squall_fuzzer::runner::{Hunt, Unjudged};
@@ -122,8 +122,6 @@ pub struct Campaign {
     pub strategy: Strategy,
     /// The user's bound for a leader, if any.
     pub(crate) recover_within: Option<Duration>,
-    /// How messages travel in its runs.
-    pub(crate) transport: Transport,
     /// Number of seeds in a series of runs that learn, if it is not the usual one.
     pub(crate) series: Option<NonZeroU64>,
     /// Why no run could have failed for want of a leader or of progress, and what to do.
@@ -178,7 +176,6 @@ impl Campaign {
             interrupted: None,
             strategy: Strategy::Blind,
             recover_within: None,
-            transport: Transport::Datagrams,
             series: None,
             unjudged: None,
             ran_out_of_time: false,

@@ -384,7 +384,7 @@ fn all_not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
 
 /// The text of a row's worst run, for the testbed of its table or for a variant of that.
 fn worst_run(row: &Row, testbed: &Testbed, variant: &Testbed, about: String) -> String {
-    let run = variant.write(&Plan { about, ..row.worst_run(testbed, variant) });
+    let run = squall_language::scenario::write(&Plan { about, ..row.worst_run(testbed, variant) });
     sealed(&format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.id))
 }
 

@@ -38,7 +38,7 @@ pub use implementation::{Guest, Implementation};
 pub use judging::{Premise, Strict};
 pub use lacks::Lack;
 pub use machine::{Machine, Overrides};
-pub use network::{Link, Network, Transport};
+pub use network::{Link, Network, Site, Transport};
 pub use profile::{
     Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,
     HostRanges, LimitRange, NetworkRanges, Profile, ReadRanges, SessionRanges, SnapshotRanges, StartRanges,

@@ -1,7 +1,7 @@
 //! The links, and how messages travel over them.
 
 use super::{FrameFault, Plan};
-use crate::ids::NodeId;
+use crate::ids::{NodeId, NodeSet};
 use crate::rng::{Distribution, Rate};
 use std::num::NonZeroU64;
 
@@ -12,10 +12,22 @@ pub struct Network {
     pub transport: Transport,
     /// Links between nodes.
     pub default: Link,
+    /// The places at which nodes run. A run does not depend on them: their links are in `links`, their clients
+    /// are a group, and their names as targets are in [`Plan::names`].
+    pub sites: Vec<Site>,
     /// Exceptions for directed links between nodes. The last one for a pair counts.
     pub links: Vec<(NodeId, NodeId, Link)>,
     /// Links between clients and nodes, in both directions.
     pub clients: Link,
+}
+
+/// A data centre or a zone.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Site {
+    /// Its name.
+    pub name: String,
+    /// The nodes that run there.
+    pub nodes: NodeSet,
 }
 
 /// The properties of a directed link.
@@ -61,6 +73,14 @@ impl Transport {
 }
 
 impl Plan {
+    /// A plan with the same runs, whose scenario spells out the links, groups and names that sites stand for.
+    #[must_use]
+    pub fn without_sites(&self) -> Self {
+        let mut plan = self.clone();
+        plan.network.sites.clear();
+        plan
+    }
+
     /// Whether any link loses messages or packets without a fault.
     pub fn has_lossy_link(&self) -> bool {
         self.link_models().any(|link| link.loss != Rate::ZERO)

@@ -65,6 +65,7 @@ pub fn plain(voters: u32) -> Plan {
                 loss: Rate::new(0.001).expect("a rate"),
                 ..link(Distribution::Uniform(ms(1), ms(5)))
             },
+            sites: Vec::new(),
             links: vec![],
             clients: link(Distribution::Constant(Duration::ZERO)),
         },

@@ -1,6 +1,6 @@
 //! A profile: the ranges and probabilities from which plans of random runs are drawn.
 
-use super::{Action, Event, Implementation, Mix, Settle, Trigger};
+use super::{Action, Event, Implementation, Mix, Settle, Transport, Trigger};
 use crate::replica::Bug;
 use crate::rng::Rate;
 use crate::time::{Duration, Time};
@@ -18,6 +18,8 @@ pub struct Profile {
     pub duration: Duration,
     /// When each run settles.
     pub settle: Settle,
+    /// The time after settling within which a leader must be elected; `None` if that follows from the timers.
+    pub recover_within: Option<Duration>,
     /// Share of runs that settle for a random core only.
     pub core: Rate,
     /// Other profiles from which runs are drawn instead, each with its share of all runs.
@@ -180,6 +182,8 @@ pub struct ChangeRanges {
 /// Ranges for links.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NetworkRanges {
+    /// How messages travel in all runs, also in those of the mixture.
+    pub transport: Transport,
     /// Latency of messages. Two draws are the bounds of a uniform distribution.
     pub latency: Between<Duration>,
     /// Loss of messages.

@@ -30,6 +30,7 @@ pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, clients: Option<&Cl
     Network {
         transport: Transport::Datagrams,
         default: between_nodes,
+        sites: Vec::new(),
         links: Vec::new(),
         clients: to_clients,
     }

@@ -156,8 +156,13 @@ fn make_machines_quick(plan: &mut Plan, timeout: Duration) {
     let needs_order = plan.cluster.raft.announce_commits;
     let latency = if needs_order { Distribution::Constant(delay.max()) } else { delay };
     let default = Link { latency, ..PERFECT_LINK };
-    plan.network =
-        Network { transport: Transport::Datagrams, default, links: Vec::new(), clients: PERFECT_LINK };
+    plan.network = Network {
+        transport: Transport::Datagrams,
+        default,
+        sites: Vec::new(),
+        links: Vec::new(),
+        clients: PERFECT_LINK,
+    };
 
     let cluster = &mut plan.cluster;
     cluster.disk.flush = delay;

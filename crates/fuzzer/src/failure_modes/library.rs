@@ -143,7 +143,7 @@ impl Fuzzer {
     fn failure_mode(&self, row: Row) -> FailureMode {
         let (worst_run, impact) = (row.worst_run(&self.testbed, &self.testbed), &row.impact);
         FailureMode {
-            worst_scenario: self.testbed.write(&worst_run),
+            worst_scenario: scenario::write(&worst_run),
             worst_run,
             worst_group_outage: Duration::from_nanos(impact.worst_outage_ns),
             served_during_fault: impact.served,

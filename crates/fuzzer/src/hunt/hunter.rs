@@ -22,7 +22,7 @@ use crate::run::{cut_short, repeat};
 use crate::shrink::signature::Failure;
 use crate::timers::{Timers, usual_timeout};
 use crate::{claims, demands, duties};
-use squall_core::plan::{Expectation, Implementation, Plan, Profile, Transport};
+use squall_core::plan::{Expectation, Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 use squall_judges::report::format::short;
@@ -66,8 +66,6 @@ pub struct Hunt<'a> {
     /// Number of consecutive seeds whose runs learn from each other; [`SERIES`] by default. Longer series
     /// reach rarer situations, but each takes one thread.
     pub series: NonZeroU64,
-    /// How messages travel in all runs. `scenario::transport` reads that of a profile.
-    pub transport: Transport,
 }
 
 /// Makes the runs of a hunt on one thread.
@@ -105,9 +103,8 @@ impl<'a> Hunt<'a> {
             events: None,
             has_coverage: false,
             has_blame: true,
-            recover_within: None,
+            recover_within: profile.recover_within,
             series,
-            transport: Transport::Datagrams,
         }
     }
 
@@ -217,7 +214,7 @@ impl<'a> Hunt<'a> {
 
     /// A drawn plan with the transport of the hunt.
     fn fitted(&self, plan: Plan) -> Plan {
-        with_transport(plan, self.transport)
+        with_transport(plan, self.profile.network.transport)
     }
 
     /// Makes a run again and again with a later end, until it has recovered or failed.
@@ -342,7 +339,7 @@ impl<'a> Hunt<'a> {
         }
 
         // The times of a duty leave no room for a connection that backs off.
-        if self.transport.is_tcp() {
+        if self.profile.network.transport.is_tcp() {
             run.unjudged.push(Unjudged::Duty);
             return run;
         }

@@ -123,8 +123,9 @@ impl<'a> Shrink<'a> {
         run: &'a mut dyn FnMut(&Plan) -> Trial,
         kept: &'a mut dyn FnMut(&Plan),
     ) -> Self {
+        // Nodes, links and groups of clients go one by one, so no site must tie them together.
         Self {
-            plan,
+            plan: plan.without_sites(),
             failure,
             run,
             kept,
@@ -160,7 +161,7 @@ impl<'a> Shrink<'a> {
     /// with other seeds for its random faults.
     #[must_use]
     pub fn resolved_from(self, origin: &Plan) -> Self {
-        Self { origin: Some(origin.clone()), ..self }
+        Self { origin: Some(origin.without_sites()), ..self }
     }
 
     /// Shrinks until nothing more can be removed.

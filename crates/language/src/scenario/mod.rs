@@ -53,6 +53,7 @@ mod text;
 mod validate;
 pub mod vocabulary;
 mod write;
+mod write_sites;
 mod wrong_content;
 
 pub use assignment::Assignment;
@@ -67,7 +68,6 @@ pub use study::{Fetch, read_study, read_study_for};
 pub use validate::is_possible;
 pub use validate::{RefusedTimers, runs_in_memory};
 pub use write::write;
-pub use write::write_with_sites;
 
 use described::Shape;
 use document::{Document, Mistake};
@@ -101,24 +101,6 @@ pub fn read_for(text: &str, implementation: Option<Implementation>) -> Result<(P
 /// As of [`read`].
 pub fn read_profile(text: &str) -> Result<(Profile, Vec<Warning>), Errors> {
     foreseen(text, |text| meaning_of(text, Language::Profile, validate::profile))
-}
-
-/// The `transport` of a profile, for a hunt; the default if the text is no profile.
-pub fn transport(text: &str) -> squall_core::plan::Transport {
-    let read = meaning_of(text, Language::Profile, |profile: schema::Profile, _| profile.network.transport);
-    read.map(|(transport, _)| transport).unwrap_or_default()
-}
-
-/// The `recover_within` of a profile, for a hunt; `None` if it has none, or if the text is no profile.
-pub fn recover_within(text: &str) -> Option<squall_core::time::Duration> {
-    meaning_of(text, Language::Profile, |profile: schema::Profile, _| profile.recover_within).ok()?.0
-}
-
-/// The name and the nodes of each site of a scenario. A plan has only their links.
-pub fn sites(text: &str) -> Vec<(String, squall_core::ids::NodeSet)> {
-    let read = meaning_of(text, Language::Scenario, |scenario: schema::Scenario, _| scenario.network.sites);
-    let sites = read.map(|(sites, _)| sites).unwrap_or_default();
-    sites.iter().map(|site| (site.name.as_str().to_owned(), site.nodes)).collect()
 }
 
 /// What a file means.

@@ -7,8 +7,7 @@ use super::schema::{
     NodeOrSite, Scenario, Storm, Targets, per_second,
 };
 use super::validate::{overlapping, refused};
-use super::vocabulary::Language;
-use super::{left_to_library, meaning_of};
+use super::{left_to_library, write_sites};
 use squall_core::plan::{self, Cpu, Plan};
 use std::num::NonZeroU64;
 
@@ -19,39 +18,18 @@ use std::num::NonZeroU64;
 /// If the plan breaks its own rules: a link that ends at many nodes, a name or a fault that is not there, a
 /// fault that something refers to and that has no id.
 pub fn write(plan: &Plan) -> String {
-    left_to_library::file(scenario(plan).write(&Names { plan }), plan)
+    let mut scenario = scenario(plan);
+    write_sites::fold(&mut scenario, plan);
+    left_to_library::file(scenario.write(&Names { plan }), plan)
 }
 
-/// Like [`write()`], also with the settings that the implementation ignores, for comparing plans.
+/// Like [`write()`], for comparing plans: also with the settings that the implementation ignores, and without
+/// sites.
 pub(super) fn write_all(plan: &Plan) -> String {
     scenario(plan).write(&Names { plan }).file()
 }
 
-/// Like [`write()`] for a variation of the `original` plan, with the sites that are in its `text`.
-pub fn write_with_sites(plan: &Plan, original: &Plan, text: &str) -> String {
-    let mut scenario = scenario(plan);
-    if let Ok((source, _)) = meaning_of(text, Language::Scenario, |source: Scenario, _| source)
-        && !source.network.sites.is_empty()
-    {
-        // A site that a fault hits is among the names of the plan, and must not be defined twice.
-        scenario
-            .names
-            .0
-            .retain(|(name, _)| source.network.sites.iter().all(|site| site.name.as_str() != name));
-
-        // Links and groups that have changed no longer follow from the sites, and stay written out.
-        if plan.network == original.network {
-            scenario.network.links = source.network.links;
-        }
-        (scenario.network.sites, scenario.network.between) = (source.network.sites, source.network.between);
-        match scenario.clients.as_mut().zip(source.clients) {
-            Some((clients, source)) if plan.groups() == original.groups() => clients.groups = source.groups,
-            _ => scenario.network.sites.iter_mut().for_each(|site| site.clients = 0),
-        }
-    }
-    left_to_library::file(scenario.write(&Names { plan }), plan)
-}
-
+/// The scenario of a plan, with the links, groups and names of its sites spelt out.
 fn scenario(plan: &Plan) -> Scenario {
     let (overlapping, refused) = (overlapping(plan), refused(plan));
     let fault = |(place, fault): (usize, &plan::Fault)| Fault {
@@ -140,7 +118,6 @@ fn network(network: &plan::Network) -> Network {
         link: Link { bandwidth: it.bandwidth.or(NonZeroU64::new(Link::ANY_BANDWIDTH)), ..link(it) },
     };
     let links = network.links.iter().map(directed).collect();
-    // Sites are in the links, the groups of clients and the names.
     Network {
         transport: network.transport,
         default: link(&network.default),

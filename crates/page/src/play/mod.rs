@@ -209,7 +209,7 @@ impl Engine {
         let bugs = Bug::ALL.iter().filter(|_| implementation == Implementation::Squall);
         Ok(Answer {
             scenario: without_module(&plan),
-            file: scenario::write(&plan),
+            file: scenario::write(&plan.without_sites()),
             program: implementation.program(),
             digest: report.digest.to_string(),
             sheet: sheet.packed,
@@ -243,7 +243,7 @@ fn bug_meanings() -> BTreeMap<&'static str, &'static str> {
 
 /// The text of a plan, for Squall's own Raft if it names a module.
 fn without_module(plan: &Plan) -> String {
-    let mut plan = plan.clone();
+    let mut plan = plan.without_sites();
     if let Implementation::Guest(_) = plan.cluster.implementation {
         plan.cluster.implementation = Implementation::Squall;
     }

@@ -7,7 +7,7 @@ use squall_language::scenario;
 
 /// The warnings about a plan, or why it is not a valid scenario.
 pub(crate) fn check(plan: &Plan) -> Result<Vec<String>, String> {
-    match scenario::read(&scenario::write(plan)) {
+    match scenario::read(&scenario::write(&plan.without_sites())) {
         Ok((_, warnings)) => Ok(warnings.iter().map(|warning| warning.problem().message().into()).collect()),
         Err(errors) => {
             Err(errors.problems().first().map_or("it is not valid", |first| first.message()).into())

@@ -98,7 +98,7 @@ impl FileChange {
             return None;
         }
 
-        let without_script = scenario::write(&testbed.plan);
+        let without_script = scenario::write(&testbed.plan.without_sites());
         let why = match scenario::patched(&without_script, &self.from, &self.remedy.measure.plan) {
             Some(_) if testbed.own_faults > 0 => {
                 "a step in your `faults` would no longer be valid. Leave that step out"

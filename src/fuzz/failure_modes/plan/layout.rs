@@ -45,15 +45,15 @@ impl Rebuilt {
 
     /// Gives new voters a site, and moves those of the `original` that are too many at theirs.
     fn spread(&mut self, original: &Testbed) -> Option<()> {
-        let old = scenario::sites(&original.text);
+        let old = &original.scenario.network.sites;
         let new = original.layout.spread(self.testbed.plan.cluster.members().voters);
         let text = scenario::with_sites(&self.testbed.text, &new)?;
         self.testbed = self.testbed.variant(&text, original.plan.cluster.implementation)?;
 
         for (site, nodes) in new {
-            let known = old.iter().find(|(name, _)| *name == site);
+            let known = old.iter().find(|known| known.name == site);
             let arriving: NodeSet =
-                nodes.iter().filter(|node| known.is_none_or(|(_, own)| !own.contains(*node))).collect();
+                nodes.iter().filter(|node| known.is_none_or(|known| !known.nodes.contains(*node))).collect();
             let (name, cost) = match known {
                 _ if arriving.is_empty() => continue,
                 Some(_) => {

@@ -87,7 +87,7 @@ impl Test {
 }
 
 impl Testbed {
-    /// Takes a scenario and its text, which has the sites.
+    /// Takes a scenario, and its text for the changes that a plan proposes.
     pub fn new(original: &Plan, text: &str, recover_within: Option<Duration>) -> Self {
         let goal = Goal::new(original);
         let schedule = Schedule::new(original, &goal, recover_within);
@@ -104,9 +104,9 @@ impl Testbed {
 
         // No Raft can serve clients that are cut off with their node, so those that could miss the goal keep
         // their links. The clients of a site are only placed beside its first node, and keep theirs too.
-        let sites = scenario::sites(text);
+
         let keeps_links = |group: &&ClientGroup| {
-            sites.iter().any(|(name, _)| name == group.name.as_str())
+            original.network.sites.iter().any(|site| site.name == group.name.as_str())
                 || goal.names(group.name)
                 || goal.limits_share_of_all()
                 || has_all_clients(original, group.beside.into_iter().collect())
@@ -121,7 +121,7 @@ impl Testbed {
             scenario: original.clone(),
             goal,
             schedule,
-            layout: Layout::new(original, &sites, absent_nodes(original)),
+            layout: Layout::new(original, absent_nodes(original)),
             assumed_cost: assumed_cost(original),
             recover_within,
             only: Vec::new(),
@@ -200,11 +200,6 @@ impl Testbed {
             && self.plan.clients == other.plan.clients
             && (&self.layout, self.schedule, self.assumed_cost, self.is_shuffled)
                 == (&other.layout, other.schedule, other.assumed_cost, other.is_shuffled)
-    }
-
-    /// A drawn run as a scenario, with the user's sites.
-    pub fn write(&self, run: &Plan) -> String {
-        scenario::write_with_sites(run, &self.plan, &self.text)
     }
 
     /// The rows that fail by the layout alone, each with the reason.

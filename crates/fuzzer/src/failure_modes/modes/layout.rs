@@ -5,7 +5,7 @@
 
 use serde::Serialize;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::Plan;
+use squall_core::plan::{self, Plan};
 use squall_judges::report::format::counted;
 
 /// The members of a cluster, and the losses that they tolerate.
@@ -58,7 +58,7 @@ impl Layout {
         self.sites.iter().find(|site| site.nodes.contains(node)).map(|site| &*site.name)
     }
 
-    pub(crate) fn new(plan: &Plan, sites: &[(String, NodeSet)], absent: NodeSet) -> Self {
+    pub(crate) fn new(plan: &Plan, absent: NodeSet) -> Self {
         let voters = plan.cluster.members().voters;
         let present: NodeSet = voters.iter().filter(|node| !absent.contains(*node)).collect();
         let quorum = voters.len() / 2 + 1;
@@ -70,8 +70,9 @@ impl Layout {
 
         // Nodes that no site lists are at a further place, unless they are only spares.
         let members = (1..=plan.cluster.voters + plan.cluster.learners).map(NodeId);
-        let is_only_site = matches!(sites, [(_, nodes)] if members.clone().all(|node| nodes.contains(node)));
-        let site = |(name, nodes): &(String, NodeSet)| Site {
+        let sites = &plan.network.sites[..];
+        let is_only_site = matches!(sites, [only] if members.clone().all(|node| only.nodes.contains(node)));
+        let site = |plan::Site { name, nodes }: &plan::Site| Site {
             name: name.clone(),
             nodes: *nodes,
             critical: is_critical(*nodes),
@@ -243,24 +244,23 @@ mod tests {
                 .for_each(|node| plan.cluster.overrides.entry(NodeId(node)).or_default().witness = true);
 
             let all = (1_u32 << (voters + 1)) - 1;
+            let members = plan.cluster.members();
             let stops = |lost: u32| {
                 let left = set(all & !lost);
-                !plan.cluster.members().is_quorum(left)
-                    || !(witnesses + 1..=voters).any(|node| left.contains(NodeId(node)))
+                !members.is_quorum(left) || !(witnesses + 1..=voters).any(|node| left.contains(NodeId(node)))
             };
             let fewest_fatal = (1..=all).filter(|lost| stops(*lost)).map(u32::count_ones).min();
 
+            let site = |name: &str, nodes| plan::Site { name: name.into(), nodes: set(nodes) };
             for lost in 1..all {
-                let layout = Layout::new(
-                    &plan,
-                    &[("a".into(), set(lost)), ("b".into(), set(all & !lost))],
-                    NodeSet::EMPTY,
-                );
+                plan.network.sites = vec![site("a", lost), site("b", all & !lost)];
+                let layout = Layout::new(&plan, NodeSet::EMPTY);
                 assert_eq!(layout.sites[0].critical, stops(lost));
                 assert_eq!(Some(layout.tolerated_failures + 1), fewest_fatal);
                 assert_eq!(layout.critical_nodes.is_empty(), fewest_fatal > Some(1));
             }
-            assert!(Layout::new(&plan, &[("only".into(), set(all))], NodeSet::EMPTY).sites.is_empty());
+            plan.network.sites = vec![site("only", all)];
+            assert!(Layout::new(&plan, NodeSet::EMPTY).sites.is_empty());
         }
     }
 }

@@ -54,7 +54,7 @@ pub(super) use nodes::Node;
 pub(super) use profile::{Other, Profile};
 
 pub(super) use references::{NodeOrSite, Targets};
-pub(super) use sites::{Between, Site};
+pub(super) use sites::{Between, Site, links_between};
 pub(super) use study::{Axis, Measure, Part, Study};
 pub(super) use triggers::Storm;
 

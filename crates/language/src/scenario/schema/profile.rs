@@ -46,7 +46,7 @@ pub(in crate::scenario) struct Profile {
     pub cluster: ClusterRanges,
     /// The links.
     #[value(default = (), example = (latency: ("100us", "20ms")))]
-    pub network: DrawnNetwork,
+    pub network: plan::NetworkRanges,
     /// The load. Without it clusters are idle.
     #[value(example = (count: (1, 8), rate: (10, 400)))]
     pub clients: Option<ClientRanges>,
@@ -251,20 +251,20 @@ struct Changes {
 }
 
 /// What links are drawn from. All links of a run are alike.
-#[describe("network")]
-pub(in crate::scenario) struct DrawnNetwork {
+#[describe("network", of = plan::NetworkRanges)]
+struct DrawnNetwork {
     /// How messages travel in all runs, also those of the `mixture`.
     #[value(default = Datagrams, example = Tcp)]
-    pub transport: plan::Transport,
+    transport: plan::Transport,
     /// Messages take any time between two draws from this range.
     #[value(default = ("1ms", "5ms"), example = ("100us", "20ms"), range = > "0s"..)]
-    pub latency: Between<Duration>,
+    latency: Between<Duration>,
     /// The probability that messages are lost.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
-    pub loss: Chance,
+    loss: Chance,
     /// The probability that messages arrive twice.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
-    pub duplicate: Chance,
+    duplicate: Chance,
 }
 
 /// Something that happens in some runs only, and there at some rate.

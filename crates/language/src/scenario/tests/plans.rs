@@ -438,7 +438,7 @@ prop_compose! {
         let found = found.map(|(version, seed, digest)| Found { version, seed, digest });
         let links = links.into_iter().map(|(from, link)| (NodeId(from), NodeId(from + 1), link)).collect();
         let clients_links = Link { duplicate: Rate::ZERO, ..to_clients };
-        let network = Network { transport: Default::default(), default, links, clients: clients_links };
+        let network = Network { transport: Default::default(), default, sites: Vec::new(), links, clients: clients_links };
         let from = Time::ZERO + half(duration);
         let core = [Core::All, Core::Random, Core::Nodes((1..=cluster.voters).map(NodeId).collect())][core];
         let settle = settles.then_some(Settle { from, core, quiet: Duration::from_nanos(quiet) });

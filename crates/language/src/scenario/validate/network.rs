@@ -6,7 +6,7 @@ use crate::scenario::path::{CLUSTER, NETWORK, Path};
 use crate::scenario::schema::{self, NodeOrSite, Site};
 use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Clients, Link, Network, Plan};
+use squall_core::plan::{self, Action, Clients, Link, Network, Plan};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 
@@ -33,7 +33,15 @@ pub(super) fn network(network: &schema::Network, nodes: u32, notes: &mut Notes<'
 
     let links = between.into_iter().filter(is_usual).chain(exceptions);
     let links = links.map(|(from, to, own)| (from, to, link(own, &default))).collect();
-    Network { transport: network.transport, links, clients: link(&network.clients, &at_once), default }
+    let sites =
+        network.sites.iter().map(|site| plan::Site { name: site.name.as_str().into(), nodes: site.nodes });
+    Network {
+        transport: network.transport,
+        sites: sites.collect(),
+        links,
+        clients: link(&network.clients, &at_once),
+        default,
+    }
 }
 
 /// The links between nodes that `network.links` describes. An item for two nodes overrides one for a site.

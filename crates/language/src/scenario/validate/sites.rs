@@ -5,9 +5,9 @@ use crate::scenario::defined_names::sites_as_targets;
 use crate::scenario::nearest;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLIENTS, NETWORK, Path};
-use crate::scenario::schema::{Between, Link, Scenario, Site};
+use crate::scenario::schema::{Between, Link, Scenario, Site, links_between};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{ClientGroup, Name, Target};
+use squall_core::plan::{Name, Target};
 
 /// Notes what is wrong with the sites, and adds their clients to the scenario's groups.
 pub(super) fn check(scenario: &mut Scenario, notes: &mut Notes<'_>) {
@@ -32,7 +32,7 @@ pub(super) fn check(scenario: &mut Scenario, notes: &mut Notes<'_>) {
         placed = placed.union(site.nodes);
         match &mut scenario.clients {
             _ if site.clients == 0 => {}
-            Some(clients) => clients.groups.push(group(site, scenario.cluster.size())),
+            Some(clients) => clients.groups.push(site.group(scenario.cluster.size())),
             None => {
                 let help = format!(
                     "add `clients: (count: {})` beside `network`",
@@ -46,11 +46,6 @@ pub(super) fn check(scenario: &mut Scenario, notes: &mut Notes<'_>) {
             }
         }
     }
-}
-
-fn group(site: &Site, nodes: u32) -> ClientGroup {
-    let beside = site.nodes.iter().find(|node| node.0 <= nodes);
-    ClientGroup { name: site.name, count: site.clients, nodes: None, beside, mix: None, local_reads: false }
 }
 
 /// The directed links between sites.
@@ -76,11 +71,9 @@ pub(super) fn links<'a>(
             notes.error(&path, "these two sites are given twice", "one item stands for both directions");
         } else {
             given.push(pair);
-            for (from, to) in
-                sites[one].nodes.iter().flat_map(|from| sites[other].nodes.iter().map(move |to| (from, to)))
-            {
-                links.extend([(from, to, link), (to, from, link)]);
-            }
+            links.extend(
+                links_between(sites[one].nodes, sites[other].nodes).map(|(from, to)| (from, to, link)),
+            );
         }
     }
     let mut all = (0..sites.len()).flat_map(|other| (0..other).map(move |one| (one, other)));

@@ -161,6 +161,7 @@ fn network(profile: &Profile) -> Network {
     Network {
         transport: Transport::Datagrams,
         default: link(profile.network.latency.least),
+        sites: Vec::new(),
         links: Vec::new(),
         clients: Link {
             loss: most(|it| it.loss),

@@ -12,7 +12,7 @@ use crate::scenario::path::{CLIENTS, CLUSTER, Path, SETTLE};
 use crate::scenario::plain_values::{LONGEST, MOST_NODES};
 use crate::scenario::schema;
 use crate::scenario::schema::{DrawnStorm, mean_between};
-use squall_core::plan::{ClientRanges, ClusterRanges, Implementation, NetworkRanges, Profile, Settle};
+use squall_core::plan::{ClientRanges, ClusterRanges, Implementation, Profile, Settle};
 use squall_core::rng::Rate;
 use squall_core::time::Time;
 
@@ -35,6 +35,7 @@ pub(in crate::scenario) fn profile(profile: schema::Profile, notes: &mut Notes<'
         about: profile.about,
         duration: profile.duration,
         settle: Settle::at(profile.settle),
+        recover_within: profile.recover_within,
         core: profile.core,
         mixture: mixture::with_bug(
             mixture::mixture(&Path::Root.field("mixture"), &profile.mixture, notes),
@@ -42,11 +43,7 @@ pub(in crate::scenario) fn profile(profile: schema::Profile, notes: &mut Notes<'
         ),
         implementation: Implementation::Squall,
         cluster: profile.cluster,
-        network: NetworkRanges {
-            latency: profile.network.latency,
-            loss: profile.network.loss,
-            duplicate: profile.network.duplicate,
-        },
+        network: profile.network,
         clients: profile.clients,
         faults: profile.faults,
         storms: profile.storm.iter().map(DrawnStorm::by_time).collect(),
