@@ -8,37 +8,44 @@ use squall_judges::report::{RunVerdict, ServiceFigures};
 
 /// The figures of a run in the JSON summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct OfSeed {
+pub(crate) struct OfSeed {
     /// The seed; serialized as text, since not every JSON reader keeps 64 bits.
     #[serde(serialize_with = "super::seed_as_text")]
-    pub seed: u64,
+    pub(crate) seed: u64,
     /// The verdict.
-    pub verdict: RunVerdict,
+    pub(crate) verdict: RunVerdict,
     /// The digest of all records.
-    pub digest: Digest,
+    pub(crate) digest: Digest,
     /// The reason for the verdict, if the run did not pass.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub reason: Option<Box<str>>,
+    pub(crate) reason: Option<Box<str>>,
     /// Virtual time, in nanoseconds.
-    pub simulated_ns: u64,
+    pub(crate) simulated_ns: u64,
     /// Time without a leader, in nanoseconds.
-    pub leaderless_ns: u64,
+    pub(crate) leaderless_ns: u64,
     /// Number of periods without a leader.
-    pub spans: u32,
+    pub(crate) spans: u32,
     /// The longest of these, in nanoseconds.
-    pub longest_ns: u64,
+    pub(crate) longest_ns: u64,
     /// Number of elections won.
-    pub elections: u64,
+    pub(crate) elections: u64,
     /// Number of leader changes, including the same leader in a later term.
-    pub leader_changes: u64,
+    pub(crate) leader_changes: u64,
     /// Number of client operations.
-    pub invoked: u64,
+    pub(crate) invoked: u64,
     /// Number of completed client operations.
-    pub done: u64,
+    pub(crate) done: u64,
     /// Their mean latency, in nanoseconds; none if there were none.
-    pub latency_mean_ns: Option<u64>,
+    pub(crate) latency_mean_ns: Option<u64>,
     /// Their 99th percentile.
-    pub latency_p99_ns: Option<u64>,
+    pub(crate) latency_p99_ns: Option<u64>,
+    counters: Option<Traffic>,
+    recovery: Option<Recovery>,
+    election_figures: Option<ElectionFigures>,
+    comparable: Option<Comparable>,
+    /// JSON has it in the form of a whole report, which `render` adds.
+    #[serde(skip)]
+    pub(crate) service: ServiceFigures,
 }
 
 impl OfSeed {
@@ -58,34 +65,16 @@ impl OfSeed {
             done: run.trial.done,
             latency_mean_ns: run.trial.mean_latency,
             latency_p99_ns: run.trial.tail_latency,
+            counters: run.trial.traffic,
+            recovery: run.trial.recovery,
+            election_figures: run.trial.election_figures,
+            comparable: run.trial.comparable.clone(),
+            service: run.service,
         }
     }
 
     /// The time with an effective leader, and all time, in nanoseconds.
-    pub fn with_leader(&self) -> (u64, u64) {
+    pub(crate) fn with_leader(&self) -> (u64, u64) {
         (self.simulated_ns - self.leaderless_ns.min(self.simulated_ns), self.simulated_ns)
-    }
-}
-
-/// The figures of a run for which the released [`OfSeed`] has no fields.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct Further {
-    counters: Option<Traffic>,
-    recovery: Option<Recovery>,
-    #[serde(skip)]
-    pub(crate) service: ServiceFigures,
-    election_figures: Option<ElectionFigures>,
-    comparable: Option<Comparable>,
-}
-
-impl Further {
-    pub(crate) fn new(run: &Figures) -> Self {
-        Self {
-            counters: run.trial.traffic,
-            recovery: run.trial.recovery,
-            service: run.service,
-            election_figures: run.trial.election_figures,
-            comparable: run.trial.comparable.clone(),
-        }
     }
 }

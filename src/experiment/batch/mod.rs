@@ -26,7 +26,7 @@ use super::{Metric, ServedLoad, agreeing_with};
 use clients::{Groups, Lost};
 use course::{MOST_RUNS, ServiceCourse};
 use downtime::DowntimeCauses;
-use each::{Further, OfSeed};
+use each::OfSeed;
 use elections::Elections;
 use failures::FailureGroups;
 use idle::AlwaysIdle;
@@ -92,8 +92,6 @@ pub struct Batch {
     /// The rest of the time without a leader: one was effective, but no quorum followed it.
     pub(crate) unfollowed: CauseSum,
     pub(crate) each: Vec<OfSeed>,
-    /// What JSON has of each run beside the released fields of [`OfSeed`].
-    pub(crate) further: Vec<Further>,
 }
 
 /// Time without a leader due to a cause, over all runs.
@@ -184,7 +182,6 @@ impl Batch {
         }
         self.unfollowed.runs += u64::from(!run.unfollowed.is_empty());
         self.each.push(OfSeed::new(run));
-        self.further.push(Further::new(run));
         if run.failed() {
             self.failures.add(run, report.as_ref());
 
@@ -233,11 +230,6 @@ impl Batch {
     /// Totals over the runs.
     pub fn total(&self) -> &Total {
         &self.outcomes.total
-    }
-
-    /// The figures of each run, in order.
-    pub fn each(&self) -> &[OfSeed] {
-        &self.each
     }
 }
 

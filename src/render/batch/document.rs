@@ -2,7 +2,7 @@
 
 use super::clients::Element;
 use crate::experiment::batch::clients::Lost;
-use crate::experiment::batch::each::{Further, OfSeed};
+use crate::experiment::batch::each::OfSeed;
 use crate::experiment::batch::intervals::Estimate;
 use crate::experiment::batch::periods::Statistics;
 use crate::experiment::batch::series::SUMMARISED;
@@ -17,7 +17,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
-use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, ServiceFigures, Summary};
+use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, Summary};
 use std::collections::BTreeMap;
 
 impl Batch {
@@ -31,9 +31,7 @@ impl Batch {
             reason: run.reason.as_deref(),
             replay: run.replay.as_deref(),
         });
-        let each = self.each.iter().zip(&self.further);
-        let each =
-            each.map(|(figures, further)| Run { figures, further, service: Service::new(&further.service) });
+        let each = self.each.iter().map(|figures| Run { figures, service: Service::new(&figures.service) });
 
         versioned(&Document {
             scenario: &self.scenario,
@@ -53,12 +51,12 @@ impl Batch {
             digest: self.outcomes.total.digest,
             verdicts: self.outcomes.runs_by_verdict.clone(),
             metrics: SUMMARISED.map(|(metric, _)| (metric.name, mean(metric))).into(),
-            leader_availability: self.availability(|run, _| run.with_leader()),
-            client_availability: self.availability(|run, _| (run.done, run.invoked)),
+            leader_availability: self.availability(OfSeed::with_leader),
+            client_availability: self.availability(|run| (run.done, run.invoked)),
             service: ServiceOfRuns {
-                share_of_operations: self.availability(|_, service| (service.done, service.operations)),
+                share_of_operations: self.availability(|run| (run.service.done, run.service.operations)),
                 share_of_time: self
-                    .availability(|_, service| (service.uptime.nanos(), service.observed.nanos())),
+                    .availability(|run| (run.service.uptime.nanos(), run.service.observed.nanos())),
                 downtime_ns_per_run: mean(DOWNTIME),
                 longest_outage_ns: longest_outage.map_or(0, |(nanos, _)| nanos),
                 longest_outage_seed: longest_outage.map(|(_, seed)| seed.to_string()),
@@ -116,8 +114,8 @@ impl Batch {
     }
 
     /// A share over all runs together. `share` gives the part and the whole in one run.
-    fn availability(&self, share: fn(&OfSeed, &ServiceFigures) -> (u64, u64)) -> Availability {
-        let each = self.each.iter().zip(&self.further).map(|(run, further)| share(run, &further.service));
+    fn availability(&self, share: fn(&OfSeed) -> (u64, u64)) -> Availability {
+        let each = self.each.iter().map(share);
         let mut shares = Shares::default();
         each.clone().zip(&self.each).for_each(|(share, run)| shares.add(Share::of(share), run.seed));
         Availability {
@@ -215,8 +213,6 @@ pub(crate) struct ShortSummary {
 struct Run<'a> {
     #[serde(flatten)]
     figures: &'a OfSeed,
-    #[serde(flatten)]
-    further: &'a Further,
     service: Service,
 }
 

@@ -15,7 +15,7 @@ mod side_by_side;
 mod summary;
 pub(crate) mod sweep;
 
-pub use crate::experiment::batch::each::OfSeed;
+use crate::experiment::batch::each::OfSeed;
 pub use crate::experiment::batch::{Batch, CauseSum, Figures, LISTED};
 pub use crate::experiment::verdict::Total;
 pub(crate) use document::ShortSummary;
