@@ -279,7 +279,6 @@ pub struct Reign {
 
 /// A period without a leader that had a quorum.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Outage {
     /// Its start.
     pub from: Time,
@@ -336,7 +335,6 @@ pub struct FailedWrites {
 
 /// A cause with its evidence.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Explanation {
     /// The kind of cause.
     pub cause: Cause,

@@ -227,6 +227,30 @@ const fn can_be_simulated(cause: Cause) -> bool {
     )
 }
 
+/// The kind of fault that would cause this outage, if there is one.
+fn kind_behind(outage: &Outage, timeout: Duration) -> Option<Kind> {
+    let why = &outage.why;
+
+    // A run can't repeat an outage that a second cause prolonged. The exception is a quorum that was
+    // down, because `followers_down` adds faults for those members.
+    let is_kept_going = outage.kept_going_by.as_ref().is_some_and(|kept| kept.cause != Cause::QuorumDown);
+    if !can_be_simulated(why.cause) || is_kept_going || outage.old_leader.is_none() {
+        return None;
+    }
+
+    let has_quick_successor = rounded(outage.length) < timeout && outage.new_leader.is_some();
+    Some(match why.cause {
+        Cause::Crash => Kind::Crash,
+        Cause::Shutdown => Kind::Stop { hands_over: has_quick_successor },
+        Cause::Transfer => Kind::Transfer,
+        Cause::Disk if why.member == outage.old_leader => Kind::DiskStall,
+        Cause::Disk => Kind::FollowersStall,
+        Cause::Isolation => Kind::LeaderAlone,
+        Cause::Link | Cause::Disruption => Kind::FollowerAlone,
+        _ => Kind::Pause,
+    })
+}
+
 /// The faults behind signs that are in the order of time. A sign joins the latest fault that explains it.
 fn joined(signs: Vec<Fault<'_>>, timeout: Duration) -> Vec<Fault<'_>> {
     let mut faults: Vec<Fault<'_>> = Vec::new();
@@ -332,7 +356,7 @@ impl<'a> Reader<'a> {
     /// The fault behind an outage; `None` if it can't be simulated.
     fn outage(&self, outage: &'a Outage) -> Option<Fault<'a>> {
         let length = rounded(outage.length);
-        let kind = self.kind_behind(outage)?;
+        let kind = kind_behind(outage, self.timeout)?;
 
         // Followers give up on a leader after two timeouts at the latest, and HashiCorp's after three.
         let patience = self.timeout.saturating_mul(if self.cluster.system == System::Etcd { 2 } else { 3 });
@@ -354,30 +378,6 @@ impl<'a> Reader<'a> {
         fault.symptom.outages = 1;
         fault.symptom.without_leader_ns = duration(outage.length.micros()).nanos();
         Some(fault)
-    }
-
-    /// The kind of fault that would cause this outage, if there is one.
-    fn kind_behind(&self, outage: &Outage) -> Option<Kind> {
-        let why = &outage.why;
-
-        // A run can't repeat an outage that a second cause prolonged. The exception is a quorum that was
-        // down, because `followers_down` adds faults for those members.
-        let is_kept_going = outage.kept_going_by.as_ref().is_some_and(|kept| kept.cause != Cause::QuorumDown);
-        if !can_be_simulated(why.cause) || is_kept_going || outage.old_leader.is_none() {
-            return None;
-        }
-
-        let has_quick_successor = rounded(outage.length) < self.timeout && outage.new_leader.is_some();
-        Some(match why.cause {
-            Cause::Crash => Kind::Crash,
-            Cause::Shutdown => Kind::Stop { hands_over: has_quick_successor },
-            Cause::Transfer => Kind::Transfer,
-            Cause::Disk if why.member == outage.old_leader => Kind::DiskStall,
-            Cause::Disk => Kind::FollowersStall,
-            Cause::Isolation => Kind::LeaderAlone,
-            Cause::Link | Cause::Disruption => Kind::FollowerAlone,
-            _ => Kind::Pause,
-        })
     }
 
     /// The cut behind campaigns in vain; `None` if they have another cause.
@@ -433,5 +433,132 @@ impl<'a> Reader<'a> {
             });
         }
         faults
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_logs::{Bound, Certainty};
+
+    const TIMEOUT: Duration = Duration::from_secs(1);
+
+    fn why(cause: Cause, member: &str) -> Explanation {
+        Explanation {
+            cause,
+            certainty: Certainty::Shown,
+            member: Some(member.into()),
+            summary: String::new(),
+            lasted: None,
+            to_decide: None,
+            evidence: Vec::new(),
+        }
+    }
+
+    /// An outage of this many milliseconds, in which n2 replaces n1.
+    fn outage(why: Explanation, millis: u64) -> Outage {
+        let from = Time::default();
+        Outage {
+            from,
+            length: from.after(millis * 1_000) - from,
+            exact: true,
+            bound: Bound::Exact,
+            old_leader: Some("n1".into()),
+            new_leader: Some("n2".into()),
+            campaigns: 1,
+            needless: false,
+            why,
+            kept_going_by: None,
+        }
+    }
+
+    /// A sign from and to these seconds, with this many outages.
+    fn sign(kind: Kind, why: &Explanation, [from, to]: [u64; 2], outages: u64) -> Fault<'_> {
+        Fault {
+            kind,
+            seen: Time::default(),
+            at: Duration::from_secs(from),
+            length: Duration::from_secs(to - from),
+            has_length: true,
+            shortened_from: None,
+            why: vec![why],
+            symptom: Symptom { outages, ..Symptom::default() },
+        }
+    }
+
+    /// The seconds at which each fault begins and ends.
+    fn periods(faults: &[Fault<'_>]) -> Vec<[u64; 2]> {
+        faults.iter().map(|fault| [fault.at, fault.end()].map(|time| time.nanos() / 1_000_000_000)).collect()
+    }
+
+    #[test]
+    fn the_cause_of_an_outage_and_its_member_give_the_kind_of_fault() {
+        for (cause, member, millis, kind) in [
+            (Cause::Crash, "n1", 1_500, Some(Kind::Crash)),
+            (Cause::Shutdown, "n1", 999, Some(Kind::Stop { hands_over: true })),
+            (Cause::Shutdown, "n1", 1_000, Some(Kind::Stop { hands_over: false })),
+            (Cause::Disk, "n1", 1_500, Some(Kind::DiskStall)),
+            (Cause::Disk, "n3", 1_500, Some(Kind::FollowersStall)),
+            (Cause::Isolation, "n1", 1_500, Some(Kind::LeaderAlone)),
+            (Cause::Disruption, "n3", 1_500, Some(Kind::FollowerAlone)),
+            (Cause::Unknown, "n1", 1_500, Some(Kind::Pause)),
+            (Cause::QuorumDown, "n1", 1_500, None),
+        ] {
+            assert_eq!(
+                kind_behind(&outage(why(cause, member), millis), TIMEOUT),
+                kind,
+                "{cause:?} of {member}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_outage_that_a_run_could_not_repeat_gives_no_fault() {
+        let crash = || outage(why(Cause::Crash, "n1"), 1_500);
+        let kept_going =
+            |cause| kind_behind(&Outage { kept_going_by: Some(why(cause, "n2")), ..crash() }, TIMEOUT);
+        assert_eq!([kept_going(Cause::Disk), kept_going(Cause::QuorumDown)], [None, Some(Kind::Crash)]);
+        assert_eq!(kind_behind(&Outage { old_leader: None, ..crash() }, TIMEOUT), None);
+    }
+
+    #[test]
+    fn signs_of_a_cut_are_one_fault_if_they_are_near_and_of_one_member() {
+        let [own, other] = ["n1", "n2"].map(|member| why(Cause::Isolation, member));
+        let with_later = |why, period| {
+            let signs =
+                vec![sign(Kind::LeaderAlone, &own, [0, 5], 1), sign(Kind::FollowerAlone, why, period, 1)];
+            joined(signs, TIMEOUT)
+        };
+
+        let one = with_later(&own, [7, 9]);
+        assert_eq!((periods(&one), one[0].symptom.outages), (vec![[0, 9]], 2));
+        assert_eq!(periods(&with_later(&own, [8, 9])), [[0, 5], [8, 9]]);
+        assert_eq!(periods(&with_later(&other, [7, 9])), [[0, 5], [7, 9]]);
+    }
+
+    #[test]
+    fn a_stall_explains_failed_writes_within_it_but_no_second_outage() {
+        let disk = why(Cause::Disk, "n1");
+        let faults = |period, outages| {
+            let signs =
+                vec![sign(Kind::DiskStall, &disk, [0, 5], 1), sign(Kind::DiskStall, &disk, period, outages)];
+            joined(signs, TIMEOUT).len()
+        };
+        assert_eq!([faults([3, 8], 0), faults([3, 8], 1), faults([6, 8], 0)], [1, 2, 2]);
+    }
+
+    #[test]
+    fn a_scenario_keeps_short_distances_and_cuts_long_calms_and_long_faults() {
+        let cause = why(Cause::Crash, "n1");
+        let scheduled = |kind, in_logs: &[[u64; 2]]| {
+            let mut faults = Vec::from_iter(in_logs.iter().map(|period| sign(kind, &cause, *period, 1)));
+            schedule(&mut faults, TIMEOUT);
+            periods(&faults)
+        };
+
+        assert_eq!(scheduled(Kind::Crash, &[[50, 53], [55, 58]]), [[4, 7], [9, 12]]);
+        assert_eq!(scheduled(Kind::Crash, &[[50, 53], [3_650, 3_653]]), [[4, 7], [17, 20]]);
+        assert_eq!(scheduled(Kind::Crash, &[[50, 550]]), [[4, 24]]);
+        assert_eq!(scheduled(Kind::Pause, &[[50, 550]]), [[4, 104]]);
     }
 }

@@ -205,3 +205,21 @@ fn about(rate: f64) -> String {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_forecast_has_two_digits_and_rules_nothing_out_without_slow_syncs() {
+        let summary = |needless_per_day, low, high| {
+            let all = Elections { needless_per_day, interval: Interval { low, high } };
+            Forecast { all, members: Vec::new(), election_timeout_ns: 0 }.summary()
+        };
+        assert_eq!(summary(2.345, 0.000_4, 1_234.0), "2.3 needless elections a day (<0.001 to 1,200)");
+        assert_eq!(
+            summary(0.0, 0.0, 0.256),
+            "no slow sync seen; the period can't rule out 0.26 elections a day"
+        );
+    }
+}

@@ -148,7 +148,7 @@ impl Recurrence {
         let median = |figure: fn(&Symptom) -> u64| {
             Summary::of(runs.iter().map(figure).collect()).map_or(0, |summary| summary.p50)
         };
-        let comes_back = with_symptom * ONE_IN >= runs.len() as u64;
+        let comes_back = comes_back(with_symptom, runs.len() as u64);
         let (mut deployment, mut hindsight) = (None, None);
         if comes_back {
             let conditions = Conditions {
@@ -235,6 +235,10 @@ impl Recurrence {
     }
 }
 
+const fn comes_back(with_symptom: u64, runs: u64) -> bool {
+    with_symptom * ONE_IN >= runs
+}
+
 /// Whether the symptom is frequent enough in the first runs that more runs would not change the verdict.
 fn surely_comes_back(with_symptom: u64, runs: u64) -> bool {
     Interval::of_rate(with_symptom, runs, BEYOND_DOUBT).low > 1.0 / ONE_IN as f64
@@ -243,6 +247,41 @@ fn surely_comes_back(with_symptom: u64, runs: u64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const TIMEOUT: Duration = Duration::from_secs(1);
+
+    fn outages(outages: u64, seconds: u64) -> Symptom {
+        Symptom { outages, without_leader_ns: Duration::from_secs(seconds).nanos(), ..Symptom::default() }
+    }
+
+    #[test]
+    fn a_run_has_to_lose_its_leader_about_as_often_and_for_about_as_long() {
+        let real = outages(2, 9);
+        let numbers = (0..10).filter(|number| real.is_in(outages(*number, 9), TIMEOUT));
+        assert_eq!(Vec::from_iter(numbers), [1, 2, 3, 4]);
+
+        let seconds = (0..30).filter(|seconds| real.is_in(outages(2, *seconds), TIMEOUT));
+        assert_eq!(Vec::from_iter(seconds), Vec::from_iter(4..=19));
+    }
+
+    #[test]
+    fn failed_writes_always_have_to_show_and_campaigns_only_without_an_outage() {
+        for plain in [outages(0, 0), outages(1, 2)] {
+            let writes = Symptom { failed_writes: true, ..plain };
+            assert!(writes.is_in(writes, TIMEOUT) && plain.is_in(writes, TIMEOUT));
+            assert!(!writes.is_in(plain, TIMEOUT));
+
+            let campaigns = Symptom { campaigns_in_vain: true, ..plain };
+            assert!(campaigns.is_in(campaigns, TIMEOUT));
+            assert_eq!(campaigns.is_in(plain, TIMEOUT), plain.outages > 0);
+        }
+    }
+
+    #[test]
+    fn a_symptom_comes_back_with_one_run_in_ten() {
+        assert!(comes_back(10, 100) && comes_back(1, 10));
+        assert!(!comes_back(9, 100) && !comes_back(0, 1));
+    }
 
     #[test]
     fn a_rare_symptom_gets_all_seeds() {

@@ -148,3 +148,135 @@ fn is_in_doubt(runs: &[&Observation]) -> bool {
     }
     !runs.iter().all(|run| run.failed()) && runs.len() < runs_needed(margin)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::failure_modes::cluster::demand::Demand;
+    use crate::failure_modes::run::all_clients::{Recovery, RunFigures};
+    use crate::failure_modes::run::impact::{Impact, Service};
+    use crate::failure_modes::run::observation::RunResult;
+    use squall_judges::report::RunVerdict;
+
+    /// A cluster without clients, whose own seed is 2. Its table has only the row of this name.
+    fn testbed(row: &str) -> Testbed {
+        let text = r#"(format: 1, name: "x", seed: 2, duration: "5s", cluster: (voters: 3))"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
+        Testbed { only: vec![RowId::named(row).expect("a row")], ..Testbed::new(&plan, text, None) }
+    }
+
+    /// A run that passed, and used this percentage of a limit.
+    fn passed(margin: Margin, percent: u64) -> Observation {
+        let service = Service { served_ppb: WHOLE, mean_wait_ns: 0 };
+        let impact = Impact {
+            outage_ns: 0,
+            group: None,
+            during: service,
+            at_last: service,
+            repeats_elections: false,
+            is_lasting: false,
+            observed_ns: 0,
+            lost_ns: 0,
+            warm_served_ppb: None,
+            fault_ns: None,
+            margin,
+            used_ppb: WHOLE / 100 * percent,
+            sequential_rate: None,
+        };
+        Observation {
+            row: RowId::NoFault,
+            modes: Vec::new(),
+            site: None,
+            result: RunResult { verdict: RunVerdict::Pass, reason: None, missed: Vec::new() },
+            rerun: None,
+            stale_reads: None,
+            is_short: false,
+            is_assumed: false,
+            is_thin: false,
+            cost: 1,
+            impact: Some(impact),
+            of_all_clients: RunFigures {
+                longest_outage_ns: 0,
+                downtime_ns: 0,
+                served_ppb: WHOLE,
+                recovery: Recovery::Unaffected,
+            },
+            measurements: Vec::new(),
+        }
+    }
+
+    fn failed(also_without_fault: bool) -> Observation {
+        let result =
+            RunResult { verdict: RunVerdict::Expectation, reason: None, missed: vec![Demand::Recovery] };
+        Observation {
+            rerun: also_without_fault.then(|| result.clone()),
+            result,
+            ..passed(Margin::Narrow, 100)
+        }
+    }
+
+    /// The seeds that a table from seed 0 on gives to a row, if the nth run of each row has this outcome.
+    fn seeds_of(row: &str, outcome: impl Fn(usize) -> Observation) -> Vec<u64> {
+        let (testbed, mut table) = (testbed(row), Table::default());
+        let seeds = |table: &Table, row| {
+            Vec::from_iter(table.all_runs().filter(|(_, run)| run.row == row).map(|(seed, _)| *seed))
+        };
+
+        while let requests @ [_, ..] = &table.next_runs(&testbed, 0)[..] {
+            for request in requests {
+                let row = request.row(&testbed);
+                table.keep(request.seed, Observation { row, ..outcome(seeds(&table, row).len()) });
+            }
+        }
+        seeds(&table, testbed.only[0])
+    }
+
+    fn runs(outcome: impl Fn(usize) -> Observation) -> usize {
+        seeds_of("leader-crash", outcome).len()
+    }
+
+    #[test]
+    fn a_row_that_passes_gets_more_runs_the_nearer_it_may_come_to_a_limit() {
+        assert_eq!(runs(|_| passed(Margin::Untouched, 0)), 12);
+        assert_eq!(runs(|_| passed(Margin::Disturbed, 30)), 40);
+        assert_eq!(runs(|_| passed(Margin::Narrow, 60)), 40, "runs that all take the same");
+
+        // The worst run is 10 or 20 points above the others, and further ones may add twice that.
+        let with_worst = |percent| runs(|nth| passed(Margin::Narrow, if nth == 0 { percent } else { 60 }));
+        assert_eq!([with_worst(70), with_worst(80)], [40, 80]);
+    }
+
+    #[test]
+    fn one_disturbed_run_is_enough_to_ask_for_more() {
+        let margin = |nth| if nth == 11 { Margin::Disturbed } else { Margin::Untouched };
+        assert_eq!(runs(|nth| passed(margin(nth), 0)), 40);
+    }
+
+    #[test]
+    fn a_failure_ends_a_row_once_it_has_enough_runs_for_a_baseline() {
+        let failing_at =
+            |at| runs(|nth| if nth == at { failed(false) } else { passed(Margin::Disturbed, 30) });
+        assert_eq!([failing_at(0), failing_at(25)], [20, 28]);
+    }
+
+    #[test]
+    fn failures_that_say_nothing_about_the_fault_get_few_runs() {
+        assert_eq!(runs(|_| failed(true)), BATCH);
+        assert_eq!(runs(|_| Observation { is_assumed: true, ..failed(false) }), 12);
+    }
+
+    #[test]
+    fn a_row_gets_its_seed_of_each_round() {
+        let testbed = testbed("leader-crash");
+        let first = testbed.tests_of(testbed.only[0])[0];
+        let expected = Vec::from_iter((0..12).map(|round| first + round * testbed.seeds_per_round()));
+        assert_eq!(seeds_of("leader-crash", |_| passed(Margin::Untouched, 0)), expected);
+    }
+
+    #[test]
+    fn the_file_as_written_runs_first_with_its_own_seed_and_no_more_if_that_is_costly() {
+        let seeds = |cost| seeds_of("as-written", |_| Observation { cost, ..passed(Margin::Untouched, 0) });
+        assert_eq!(seeds(1), [2, 0, 1, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+        assert_eq!(seeds(EVENTS_AS_WRITTEN + 1), [2]);
+    }
+}
