@@ -1,4 +1,6 @@
-//! Everything that a run goes through, and the rules that judge it. See the crate `squall`.
+//! Everything that a run goes through, and the rules that judge it.
+//!
+//! This crate is internal, and may change in any release. Depend on `squall` instead.
 
 /// Defines an enum, and `VARIANTS`: all of its variants in order.
 macro_rules! listed {

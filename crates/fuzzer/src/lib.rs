@@ -1,4 +1,6 @@
-//! Makes runs, draws and shrinks random ones, and offers both as tests for a crate. See the crate `squall`.
+//! Makes runs, draws and shrinks random ones, and offers both as tests for a crate.
+//!
+//! This crate is internal, and may change in any release. Depend on `squall` instead.
 //!
 //! [`fuzz`] and [`runner`] only list what the private modules offer to other crates.
 
