@@ -40,13 +40,13 @@
 //!
 //! # Read its election and liveness figures
 //!
-//! An [`ExtendedReport`](report::ExtendedReport) has each [election](report::Election), and
+//! A [`Report`](report::Report) has each [election](report::Election), and
 //! [the service that clients got](report::ServiceFigures).
 //!
 //! ```
 //! # let text = squall::scenario::shipped::find("leader-crash")[0].text;
 //! # let (plan, _) = squall::scenario::read(text)?;
-//! let report = squall::Run::new(&plan).with_seed(7).judge().extended_report();
+//! let report = squall::Run::new(&plan).with_seed(7).judge().report();
 //!
 //! for election in &report.elections {
 //!     println!("no leader for {}, {} split votes", election.vacant, election.split_votes);

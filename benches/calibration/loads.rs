@@ -57,7 +57,7 @@ fn fails_often(row: RowId, testbed: &Testbed) -> bool {
     let fails = |seed: &u64| {
         let mut plan = testbed.draw(*seed).plan;
         plan.change_clients(|clients| clients.start = testbed.plan.clients_start());
-        Run::new(&plan).judge().bare_report().verdict >= RunVerdict::Expectation
+        Run::new(&plan).judge().assess().verdict >= RunVerdict::Expectation
     };
 
     let mut failed = seeds.by_ref().take(SCREENING_RUNS).filter(fails).count();

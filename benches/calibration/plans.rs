@@ -98,7 +98,7 @@ fn failed_runs(row: RowId, original: &Testbed, variant: &Testbed) -> usize {
     let seeds = (FURTHER_ROUND * original.seeds_per_round()..).filter(|seed| original.row_of(*seed) == row);
     let fails = |seed: &u64| {
         let plan = original.draw_for(variant, *seed, original.schedule).plan;
-        Run::new(&plan).judge().bare_report().verdict >= RunVerdict::Expectation
+        Run::new(&plan).judge().assess().verdict >= RunVerdict::Expectation
     };
     seeds.take(FURTHER_RUNS).filter(fails).count()
 }

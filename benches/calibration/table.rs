@@ -79,7 +79,7 @@ fn reference_runs(testbed: &Testbed, test: u64, totals: &mut Totals) -> Vec<(u64
         let run = SeedRun::full(testbed, seed);
         if run.report.cut && runs.len() % REPEATED_EVERY == 0 {
             totals.early_ends_repeated += 1;
-            let whole = Run::new(&run.plan).judge().bare_report();
+            let whole = Run::new(&run.plan).judge().assess();
             if (whole.verdict >= RunVerdict::Expectation) != run.observation.failed() {
                 totals.early_ends_wrong += 1;
                 println!(

@@ -180,7 +180,7 @@ pub(super) fn one_run(
             let mut hunt = Hunt::new(&profile, Strategy::Blind);
             hunt.recover_within = drawing.recover_within.or(hunt.recover_within);
             if drawing.learn {
-                (hunt.strategy, hunt.events, hunt.has_blame) = (Strategy::Learning, events, false);
+                (hunt.strategy, hunt.events) = (Strategy::Learning, events);
                 hunt.series = drawing.series.unwrap_or(hunt.series);
             }
 

@@ -34,7 +34,7 @@ impl Budget {
 
     /// The budget for an answer about this run.
     pub(crate) fn for_run(plan: &Plan, report: &Report) -> Self {
-        let run = weighted_events(plan, report);
+        let run = weighted_events(plan, &report.assessment());
         Self::new(BUDGET.max(run.saturating_mul(FEWEST_RUNS)), run)
     }
 

@@ -156,7 +156,7 @@ fn first_leader(calm: &Plan) -> Option<Time> {
 
     let calls =
         duration.as_secs_f64() / calm.cluster.raft.heartbeat.as_secs_f64() * f64::from(calm.cluster.nodes());
-    let report = (calls <= MOST_CALLS).then(|| Run::new(&idle).without_digest().judge().bare_report())?;
+    let report = (calls <= MOST_CALLS).then(|| Run::new(&idle).without_digest().judge().assess())?;
     Some(report.leaderships.first()?.from)
 }
 

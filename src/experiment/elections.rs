@@ -1,7 +1,7 @@
 //! The figures by which the elections of runs are summed up and compared.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{ElectionReason, ElectionRecord, ExtendedReport};
+use squall_judges::report::{ElectionReason, ElectionRecord, Report};
 
 /// The elections of one run, under their keys in reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,7 +44,7 @@ pub(crate) struct LongestFailover {
 }
 
 impl ElectionFigures {
-    pub(crate) fn of(report: &ExtendedReport) -> Self {
+    pub(crate) fn of(report: &Report) -> Self {
         Self { unfollowed_ns: report.unfollowed().nanos(), ..Self::new(&report.election_record) }
     }
 

@@ -1,7 +1,7 @@
 //! The time that a cluster takes to serve well again after its faults.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{ClientOutage, ExtendedReport, NOTICEABLE_WAIT};
+use squall_judges::report::{ClientOutage, NOTICEABLE_WAIT, Report};
 
 /// The time from the last beginning or end of a fault to the end of the last outage or slow period. In a
 /// run without operations, periods without a leader take their place.
@@ -15,12 +15,12 @@ pub(crate) struct Recovery {
 
 impl Recovery {
     /// The recovery in a run; none if no fault began.
-    pub(crate) fn of(report: &ExtendedReport) -> Option<Self> {
+    pub(crate) fn of(report: &Report) -> Option<Self> {
         Self::after(report.client_outages.last().copied(), report)
     }
 
     /// The same if this was its last outage.
-    pub(super) fn after(last_outage: Option<ClientOutage>, report: &ExtendedReport) -> Option<Self> {
+    pub(super) fn after(last_outage: Option<ClientOutage>, report: &Report) -> Option<Self> {
         let end = report.simulated.nanos();
         let begun = report.faults.iter().filter(|fault| fault.from_ns.is_some());
         let changes = begun.flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
@@ -56,7 +56,7 @@ mod tests {
                     faults: [(at: "1s", do: Crash(Leader)), {more}])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("valid");
-            Recovery::of(&squall_fuzzer::runner::extended_report(&plan)).expect("a fault").time_ns
+            Recovery::of(&squall_fuzzer::runner::report(&plan)).expect("a fault").time_ns
         };
         assert!(recovery("") > 0);
         assert_eq!(recovery(r#"(when: Elected(9), until: "3s", do: Pause(Leader))"#), recovery(""));

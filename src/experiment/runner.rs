@@ -8,7 +8,7 @@ use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
 use squall_fuzzer::runner::weighted_events;
 use squall_fuzzer::runner::{self, Progress, Run, abandoning_when, in_order};
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::{Assessment, Judges};
 use squall_language::scenario::runs_in_memory;
 use std::cell::OnceCell;
 use std::ops::{ControlFlow, Range};
@@ -217,18 +217,20 @@ impl Runner {
 }
 
 /// Runs a variant on this thread.
-pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Report, Judges) {
+pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Assessment, Judges) {
     let run = Run::new(variant).without_digest().judge_with(judges);
-    let report = run.report();
+    let report = run.assess();
     (trial_of_variant(original, variant, &report, &run.judges), report, run.judges)
 }
 
 /// The trial of a variant whose run is over.
-pub(crate) fn trial_of_variant(original: &Plan, variant: &Plan, report: &Report, judges: &Judges) -> Trial {
-    Trial {
-        cost: weighted_events(variant, report),
-        ..Trial::of_variant(original, variant, report, judges.metrics())
-    }
+pub(crate) fn trial_of_variant(
+    original: &Plan,
+    variant: &Plan,
+    report: &Assessment,
+    judges: &Judges,
+) -> Trial {
+    Trial { cost: weighted_events(variant, report), ..Trial::of_variant(original, variant, report, judges) }
 }
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.

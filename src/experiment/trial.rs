@@ -16,7 +16,8 @@ use squall_core::trace::{ActionKind, FaultSource};
 use squall_fuzzer::failure_modes::first_scheduled_fault;
 use squall_fuzzer::study::{Measured, WatchedElection, WatchedRun};
 use squall_judges::report::{
-    Counters, ExtendedReport, FaultSpan, Judgement, Metrics, Report, RunVerdict, ServiceFigures, Untested,
+    Assessment, Counters, Election, FaultSpan, Judgement, Judges, Metrics, Report, RunVerdict,
+    ServiceFigures, Untested,
 };
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -153,30 +154,26 @@ pub(crate) struct Traffic {
 
 impl Trial {
     /// A whole run.
-    pub(crate) fn of(report: &ExtendedReport) -> Self {
+    pub(crate) fn of(report: &Report) -> Self {
         let worst_group = report.groups.iter().map(|group| group.figures.downtime.nanos()).max();
         let worst_group = worst_group.filter(|_| report.groups.iter().any(|group| group.name.is_some()));
+        let end = Time::ZERO + report.simulated;
+        let lags = report.lags.iter().map(|lag| lag.to.unwrap_or(end).since(lag.from));
+        let lagging = lags.fold(Duration::ZERO, Duration::saturating_add);
         Self {
             worst_group,
             recovery: Recovery::of(report),
             leaderless: report.time_without_leader().nanos(),
             election_figures: Some(ElectionFigures::of(report)),
-            comparable: Comparable::of(report),
+            comparable: Some(Comparable::of(report)),
             busy: report.utilisation.map(|busy| busy.mean_ppb),
-            ..Self::new(report, &report.clients)
+            ..Self::new(&report.assessment(), &report.clients, lagging)
         }
     }
 
-    /// A whole run of which only the plain report is left.
-    pub(crate) fn of_plain(report: &Report) -> Self {
-        let (_, service) = report.service.estimate(Time::ZERO + report.simulated);
-        let skipped = report.faults.iter().filter(|fault| skipped_place(fault).is_some());
-        Self { dodged: skipped.count() as u64, ..Self::new(report, &service) }
-    }
-
     /// A run of a `plan` that is a variant of the `original`, from its first leader on.
-    pub(super) fn of_variant(original: &Plan, plan: &Plan, report: &Report, metrics: &Metrics) -> Self {
-        let end = Time::ZERO + report.simulated;
+    pub(super) fn of_variant(original: &Plan, plan: &Plan, report: &Assessment, judges: &Judges) -> Self {
+        let (end, metrics) = (report.end(), judges.metrics());
         let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
 
         // With a higher threshold, halved timeouts would seem to end the outages that they only shorten.
@@ -185,7 +182,7 @@ impl Trial {
         let mut service = account.availability_since(start);
         service.latency_p50 = account.latency_since(start, 50);
 
-        let whole = Self::new(report, &service);
+        let whole = Self::new(report, &service, report.time_lagging(plan, judges));
         let leaderless =
             report.elections.iter().map(|period| (period.from + period.vacant).since(period.from.max(start)));
         let has_groups = !plan.groups().is_empty();
@@ -204,15 +201,12 @@ impl Trial {
         }
     }
 
-    fn new(report: &Report, service: &ServiceFigures) -> Self {
+    fn new(report: &Assessment, service: &ServiceFigures, lagging: Duration) -> Self {
         let failed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
         let mut missed: Vec<String> = failed.map(|expected| expected.text.clone()).collect();
         if report.failed() && report.verdict != RunVerdict::Expectation {
             missed.push(format!("the verdict \"{}\"", report.verdict));
         }
-
-        let end_of_run = Time::ZERO + report.simulated;
-        let lags = report.lags.iter().map(|lag| lag.to.unwrap_or(end_of_run).since(lag.from).nanos());
 
         Self {
             verdict: report.verdict,
@@ -232,14 +226,14 @@ impl Trial {
                 .collect(),
             mean_latency: report.service.latency.map(|latency| latency.mean),
             tail_latency: report.service.latency.map(|latency| latency.p99),
-            leaderless: report.leaderless().nanos(),
+            leaderless: Election::total(&report.elections).nanos(),
             longest_leaderless: report
                 .elections
                 .iter()
                 .map(|period| period.vacant.nanos())
                 .max()
                 .unwrap_or(0),
-            lagging: lags.fold(0, u64::saturating_add),
+            lagging: lagging.nanos(),
             ..Self::of_counts(report.simulated, &report.counters, report.service.invoked, service)
         }
     }
@@ -411,7 +405,7 @@ pub(crate) const fn is_set_off(fault: &Fault) -> bool {
 }
 
 /// Whether a run was spared a fault only because the script does not react as reality would.
-fn is_dodged(fault: &FaultSpan, plan: &Plan, report: &Report) -> bool {
+fn is_dodged(fault: &FaultSpan, plan: &Plan, report: &Assessment) -> bool {
     // To prevent the trouble that sets a fault off is a true cure.
     let Some(from) = fault.from_ns else {
         return skipped_place(fault).is_some_and(|place| !is_set_off(&plan.faults[place]));
@@ -443,7 +437,7 @@ pub(crate) fn first_election_deadline(plan: &Plan) -> Time {
 ///
 /// If the first election is due by 2 s in the original and by 10 s in the variant, and the first fault comes
 /// at 5 s, the deadline is 5 s.
-fn start_of_counting(original: &Plan, variant: &Plan, report: &Report) -> Time {
+fn start_of_counting(original: &Plan, variant: &Plan, report: &Assessment) -> Time {
     // A scenario without faults has no other election than its first, so that one counts.
     if original.actions().next().is_none() {
         return Time::ZERO;
@@ -470,11 +464,11 @@ mod tests {
         let text = r#"(format: 1, name: "test", duration: "1s", cluster: (voters: 3), clients: (count: 1),
             expect: [Availability(at_least: 0.5), TermAtMost(9)])"#;
         let (plan, _) = squall_language::scenario::read(text).expect("valid");
-        let mut report = squall_fuzzer::runner::extended_report(&plan).report;
+        let mut report = squall_fuzzer::runner::report(&plan);
         report.expectations[0].text = "Uptime".into();
         report.expectations[1].text = "Settled term".into();
 
-        let trial = Trial::of_plain(&report);
+        let trial = Trial::of(&report);
         assert!(trial.judges_by_outages("Uptime"));
         assert!(!trial.judges_by_outages("Settled term"));
     }

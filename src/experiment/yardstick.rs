@@ -10,7 +10,7 @@
 use super::{Recovery, ServiceTimes, Trial, Trials};
 use serde::{Deserialize, Serialize};
 use squall_core::time::Duration;
-use squall_judges::report::{ComparableService, ElectionRecord, ExtendedReport, ServiceByThreshold};
+use squall_judges::report::{ComparableService, ElectionRecord, Report, ServiceByThreshold};
 
 /// The way in which all runs of a comparison are measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -46,14 +46,14 @@ struct ByThreshold {
 }
 
 impl Comparable {
-    /// The figures of a whole run; none if only its plain report is left.
-    pub(crate) fn of(report: &ExtendedReport) -> Option<Self> {
-        let service = report.comparable.as_ref()?;
+    /// The figures of a whole run.
+    pub(crate) fn of(report: &Report) -> Self {
+        let service = &report.comparable;
         let mut comparable = Self::new(service, &report.election_record);
         for (figures, measured) in comparable.by_threshold.iter_mut().zip(&service.by_threshold) {
             figures.recovery = Recovery::after(measured.last_outage, report);
         }
-        Some(comparable)
+        comparable
     }
 
     /// The figures without the recovery.

@@ -9,8 +9,8 @@ use squall_core::plan::Plan;
 use squall_core::trace::FaultSource;
 use squall_fuzzer::fuzz::{Failure, Signature};
 use squall_fuzzer::runner;
-use squall_fuzzer::runner::{Finding, shrunk};
-use squall_judges::report::{Judgement, Part, Report, RunVerdict};
+use squall_fuzzer::runner::{Finding, Run, shrunk};
+use squall_judges::report::{Assessment, Judgement, Judges, Part, RunVerdict};
 use squall_language::scenario;
 
 /// Why a run gives no script.
@@ -28,7 +28,7 @@ pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
 
     // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test
     // an operation that only chance has refused.
-    let mut alone = runner::report(&script);
+    let mut alone = Run::new(&script).judge_with(Judges::new(&script)).assess();
     alone.untested.retain(|untested| {
         let Part::Operation(FaultSource::Fault(place)) = untested.part else { return true };
         let is_by_chance = report.untested.is_empty();
@@ -69,13 +69,13 @@ pub(crate) struct Failing<'a> {
     from: &'a str,
     pub(crate) script: Plan,
     pub(crate) failure: Failure,
-    report: Report,
+    report: Assessment,
 }
 
 impl<'a> Failing<'a> {
     /// Runs a plan, and checks that its script fails in the same way.
     pub(crate) fn new(plan: &'a Plan, from: &'a str) -> Result<Self, NoScript> {
-        let Finding { mut report, failure, script } = runner::find(plan);
+        let Finding { mut report, failure, script, .. } = runner::find(plan);
         report.judge_alone();
         let failure = failure.ok_or(NoScript::Passes(report.verdict))?;
         let script = statable(script).map_err(NoScript::Unstatable)?;
@@ -98,13 +98,13 @@ impl<'a> Failing<'a> {
         let mut smallest = shrunk::named(smallest, &signature);
 
         // A regression is stale if its run no longer has this digest.
-        let report = runner::find(&smallest).report;
+        let Finding { report, evidence, .. } = runner::find(&smallest);
         if let Some(found) = &mut smallest.found {
             found.digest = report.digest.value();
-            found.version = report.implementation.version();
+            found.version = smallest.cluster.implementation.version();
         }
 
-        shrunk::head(self.from, self.plan, &signature, &report, &kind_name)
+        shrunk::head(self.from, self.plan, &signature, (&report, evidence.as_ref()), &kind_name)
             + &shrunk::cuts(&self.script, &smallest)
             + &self.original_evidence(&signature)
             + &scenario::write(&smallest)

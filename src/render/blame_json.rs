@@ -4,7 +4,7 @@ use serde::Serialize;
 use squall_core::ids::{Address, ClientId, NodeId, RecordId};
 use squall_core::time::Time;
 use squall_core::trace::{Channel, Setting};
-use squall_judges::report::{Awaited, Blame, ExtendedReport, Lag, Outage, Share, SlowPeriod, Source};
+use squall_judges::report::{Awaited, Blame, Lag, Outage, Report, Share, SlowPeriod, Source};
 
 /// The keys of a period, then its blame.
 #[derive(Serialize)]
@@ -13,9 +13,7 @@ pub(crate) struct Blamed<'a, T> {
     period: T,
     /// The names of all blamed faults, the one with the greatest share first.
     faults: Vec<&'a str>,
-    /// Left out if it was not looked for.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    blame: Option<BlameKeys<'a>>,
+    blame: BlameKeys<'a>,
 }
 
 /// A slow period without its blame.
@@ -56,26 +54,26 @@ enum ChannelKeys {
     OfNode { kind: &'static str, node: Option<NodeId> },
 }
 
-pub(crate) fn outages(report: &ExtendedReport) -> Vec<Blamed<'_, &Outage>> {
-    report.outages_with_blame().map(|outage| blamed(outage.period, outage.faults(), outage.blame)).collect()
+pub(crate) fn outages(report: &Report) -> Vec<Blamed<'_, &Outage>> {
+    report.outages.iter().map(|outage| blamed(outage, &outage.blame)).collect()
 }
 
-pub(crate) fn lags(report: &ExtendedReport) -> Vec<Blamed<'_, &Lag>> {
-    report.lags_with_blame().map(|lag| blamed(lag.period, lag.faults(), lag.blame)).collect()
+pub(crate) fn lags(report: &Report) -> Vec<Blamed<'_, &Lag>> {
+    report.lags.iter().map(|lag| blamed(lag, &lag.blame)).collect()
 }
 
-pub(crate) fn slow_periods(report: &ExtendedReport) -> Vec<Blamed<'_, Slow<'_>>> {
+pub(crate) fn slow_periods(report: &Report) -> Vec<Blamed<'_, Slow<'_>>> {
     report.slow_periods.iter().map(slow_period).collect()
 }
 
 fn slow_period(period: &SlowPeriod) -> Blamed<'_, Slow<'_>> {
     let SlowPeriod { from, to, failed, done, clients, why, blame, .. } = period;
     let keys = Slow { from_ns: *from, to_ns: *to, failed: *failed, done: *done, clients, why };
-    blamed(keys, period.faults(), Some(blame))
+    blamed(keys, blame)
 }
 
-fn blamed<'a, T>(period: T, faults: Vec<&'a str>, blame: Option<&'a Blame>) -> Blamed<'a, T> {
-    Blamed { period, faults, blame: blame.map(blame_keys) }
+fn blamed<T>(period: T, blame: &Blame) -> Blamed<'_, T> {
+    Blamed { period, faults: blame.fault_names(), blame: blame_keys(blame) }
 }
 
 fn blame_keys(blame: &Blame) -> BlameKeys<'_> {

@@ -9,7 +9,7 @@ use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, percent, short};
 use squall_judges::report::{
-    ElectionReason, ElectionRecord, ExtendedReport, Succession, Summary, TwoLeaders, Window,
+    ElectionReason, ElectionRecord, Report, Succession, Summary, TwoLeaders, Window,
 };
 
 /// Maximum number of elections in a table.
@@ -133,7 +133,7 @@ const fn reason(election: &Succession) -> &'static str {
 }
 
 /// The length by which an election is ranked. An unfinished one has that of the run, which no other reaches.
-fn ranked_length(election: &Succession, report: &ExtendedReport) -> Duration {
+fn ranked_length(election: &Succession, report: &Report) -> Duration {
     if election.is_unfinished() { report.simulated } else { election.length() }
 }
 
@@ -143,7 +143,7 @@ fn phases(election: &Succession) -> [Option<Duration>; 4] {
 }
 
 /// Statistics of a run's failovers: of their lengths, and then of their [`phases`].
-pub(super) fn summaries(report: &ExtendedReport) -> [Option<Summary>; 5] {
+pub(super) fn summaries(report: &Report) -> [Option<Summary>; 5] {
     std::array::from_fn(|column| {
         let time = |failover| match column {
             0 => Some(ranked_length(failover, report)),
@@ -155,7 +155,7 @@ pub(super) fn summaries(report: &ExtendedReport) -> [Option<Summary>; 5] {
 
 impl Page<'_> {
     /// The section on the elections of a run.
-    pub(super) fn elections(&mut self, report: &ExtendedReport) {
+    pub(super) fn elections(&mut self, report: &Report) {
         let record = &report.election_record;
         let counts = ElectionCounts::new(record);
         let cold_start = if record.cold_start().is_some() { "the cold start and " } else { "" };
@@ -188,7 +188,7 @@ impl Page<'_> {
         ]);
     }
 
-    fn table_of_elections(&mut self, report: &ExtendedReport) {
+    fn table_of_elections(&mut self, report: &Report) {
         let all = &report.election_record.successions;
         let shown = super::times::longest(all, LISTED, |one| ranked_length(one, report), |one| one.from);
 
@@ -221,7 +221,7 @@ fn row(election: &Succession) -> Vec<String> {
 }
 
 /// Adds statistics over the failovers.
-fn add_summaries(report: &ExtendedReport, grid: &mut Grid) {
+fn add_summaries(report: &Report, grid: &mut Grid) {
     let is_unfinished = |nanos: u64| nanos >= report.simulated.nanos();
     let time = |nanos: u64| if is_unfinished(nanos) { UNFINISHED.into() } else { short_ns(nanos) };
 
@@ -279,7 +279,7 @@ struct Interruption {
 }
 
 impl Document {
-    pub(super) fn new(report: &ExtendedReport) -> Self {
+    pub(super) fn new(report: &Report) -> Self {
         let record = &report.election_record;
         let interruption =
             |period: &Window| Interruption { from_ns: period.from, length_ns: period.length().nanos() };

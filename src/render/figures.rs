@@ -8,13 +8,13 @@ use squall_core::collections::SortedSet;
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, percent, short, wrap};
-use squall_judges::report::{Breakers, Counters, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report};
+use squall_judges::report::{Breakers, Counters, Flooded, FrameFaults, Inbox, Lag, Report};
 use std::cmp::Reverse;
 use std::fmt::Display;
 
 /// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not
 /// use are left out.
-pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
+pub(super) fn table(report: &Report, room: usize) -> Grid {
     let grid = Grid { right: vec![1], names: &["figure", "value", "definition"], ..Grid::default() };
     let mut table = Table { grid, room };
     let (counters, has_clients) = (&report.counters, report.service.invoked > 0);
@@ -40,7 +40,7 @@ pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
 }
 
 /// For how long and how far each member lagged, the longest first.
-pub(super) fn lagging(report: &ExtendedReport, lags: &[Lag]) -> Vec<String> {
+pub(super) fn lagging(report: &Report, lags: &[Lag]) -> Vec<String> {
     let end = Time::ZERO + report.simulated;
     let nodes: SortedSet<_> = lags.iter().map(|lag| lag.node).collect();
     let describe = |node| {
@@ -48,12 +48,11 @@ pub(super) fn lagging(report: &ExtendedReport, lags: &[Lag]) -> Vec<String> {
         let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
         let extent = lag_extent(&lags().collect::<Vec<_>>());
         // A fault that caused an outage is explained there.
-        let own = report
-            .lags_with_blame()
-            .filter(|lag| lag.period.node == node && lags().any(|own| own.from == lag.period.from));
-        let longest = own.max_by_key(|lag| lag.period.to.unwrap_or(end).since(lag.period.from));
-        let is_known = |name: &&str| report.outages_with_blame().any(|outage| outage.faults().contains(name));
-        let cause = match longest.map(|lag| (&lag.period.why, lag.faults())) {
+        let own = report.lags.iter().filter(|lag| lag.node == node && lags().any(|own| own.from == lag.from));
+        let longest = own.max_by_key(|lag| lag.to.unwrap_or(end).since(lag.from));
+        let is_known =
+            |name: &&str| report.outages.iter().any(|outage| outage.blame.fault_names().contains(name));
+        let cause = match longest.map(|lag| (&lag.why, lag.blame.fault_names())) {
             Some((Some(why), faults)) if faults.is_empty() || !faults.iter().all(is_known) => {
                 format!("; it fell behind when {why}{}", blamed_faults(&faults))
             }
@@ -113,7 +112,7 @@ impl Table {
         self.count(name, total(reasons), occurred(reasons).as_deref().unwrap_or(otherwise));
     }
 
-    fn leadership(&mut self, report: &ExtendedReport) {
+    fn leadership(&mut self, report: &Report) {
         let counters = &report.counters;
         let available = report.share_with_leader().map_or("-".into(), percent);
         self.add("leader availability", available, "share of the run with a leader that can reach a quorum");
@@ -141,7 +140,7 @@ impl Table {
         self.count_if_any("catch-ups", report.catch_ups.len() as u64, &catch_ups);
     }
 
-    fn service(&mut self, report: &ExtendedReport) {
+    fn service(&mut self, report: &Report) {
         let clients = &report.clients;
         let share = |share: Option<f64>| share.map_or("-".into(), percent);
         let meaning =
@@ -168,7 +167,7 @@ impl Table {
         }
     }
 
-    fn latency(&mut self, report: &ExtendedReport) {
+    fn latency(&mut self, report: &Report) {
         let clients = &report.clients;
         if clients.latency_p50.is_some() {
             for (rank, latency) in

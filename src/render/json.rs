@@ -9,7 +9,6 @@ use super::elections;
 use super::over_time_json::OverTime;
 use super::replication;
 use super::service_json::Service;
-use super::without_further_facts;
 use crate::experiment::{Comparable, Recovery};
 use serde::Serialize;
 use serde_json::Value;
@@ -17,9 +16,9 @@ use squall_core::check::{Check, Verdict};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::{
-    Candidacy, Cause, Counters, Effect, Election, Evidence, Excuse, Expected, ExtendedReport, FaultSpan,
-    Group, GroupService, Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode,
-    OneBreaker, Outage, Point, Reached, Report, RunVerdict, StandstillSums, Summary, Utilisation,
+    Candidacy, Cause, Counters, Effect, Election, Evidence, Excuse, Expected, FaultSpan, Group, GroupService,
+    Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode, OneBreaker, Outage,
+    Point, Reached, Report, RunVerdict, StandstillSums, Summary, Utilisation,
 };
 use std::collections::BTreeMap;
 
@@ -37,9 +36,9 @@ pub fn document(reports: &[Report], host: &Host) -> String {
     with_key(&format!("{}{}{}", opening(), runs.join(","), closing(&[], None, host)), "verdict", verdict)
 }
 
-/// The document about one run, with its lost writes and groups of clients.
-pub(crate) fn document_of_run(report: &ExtendedReport, host: &Host) -> String {
-    let document = format!("{}{}{}", opening(), extended_element(report), closing(&[], None, host));
+/// The document about one run.
+pub(crate) fn document_of_run(report: &Report, host: &Host) -> String {
+    let document = format!("{}{}{}", opening(), element(report), closing(&[], None, host));
     with_key(&document, "verdict", report.verdict)
 }
 
@@ -55,11 +54,6 @@ pub fn opening() -> String {
 
 /// One run of the document.
 pub fn element(report: &Report) -> String {
-    extended_element(&without_further_facts(report))
-}
-
-/// [`element`] with lost writes and groups of clients.
-pub(crate) fn extended_element(report: &ExtendedReport) -> String {
     format!("\n{}", indented(&run(report), "    "))
 }
 
@@ -206,7 +200,7 @@ struct Run<'a> {
     recovery: Option<Recovery>,
     liveness: Liveness,
     service: Service,
-    comparable: Option<Comparable>,
+    comparable: Comparable,
     /// Left out if the scenario names no group and no client was cut off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     client_groups: Vec<ClientGroup>,
@@ -373,7 +367,7 @@ pub(crate) struct ClientGroup {
 }
 
 /// The groups of clients of a run.
-pub(crate) fn client_groups(report: &ExtendedReport) -> Vec<ClientGroup> {
+pub(crate) fn client_groups(report: &Report) -> Vec<ClientGroup> {
     let group = |group: &GroupService| ClientGroup {
         name: group.name,
         client: group.client.map(|client| client.0),
@@ -389,7 +383,7 @@ pub(crate) fn client_groups(report: &ExtendedReport) -> Vec<ClientGroup> {
     report.groups.iter().map(group).collect()
 }
 
-fn run(report: &ExtendedReport) -> Run<'_> {
+fn run(report: &Report) -> Run<'_> {
     Run {
         scenario: &report.scenario,
         file: report.file.as_deref(),
@@ -438,7 +432,7 @@ fn run(report: &ExtendedReport) -> Run<'_> {
     }
 }
 
-fn checked<'a>(check: &'a Check, report: &ExtendedReport) -> Checked<'a> {
+fn checked<'a>(check: &'a Check, report: &Report) -> Checked<'a> {
     let (verdict, violation) = match &check.verdict {
         Verdict::Held(_) => ("held", None),
         Verdict::Vacuous => ("vacuous", None),
@@ -535,7 +529,7 @@ fn inboxes(inbox: &Inbox) -> Inboxes<'_> {
     }
 }
 
-fn liveness(report: &ExtendedReport) -> Liveness {
+fn liveness(report: &Report) -> Liveness {
     let service = &report.service;
     Liveness {
         leader_availability: report.share_with_leader(),

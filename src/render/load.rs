@@ -9,7 +9,7 @@ use squall_core::collections::SortedSet;
 use squall_core::statistics::percentile;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::wrap;
-use squall_judges::report::{ExtendedReport, ServiceStep};
+use squall_judges::report::{Report, ServiceStep};
 
 /// A legend names this many kinds of faults.
 const NAMED_FAULTS: usize = 4;
@@ -62,7 +62,7 @@ pub(super) fn name_of_faults(sides: &[Side<'_>]) -> Option<String> {
 }
 
 impl Load {
-    pub(super) fn of_run(report: &ExtendedReport) -> Self {
+    pub(super) fn of_run(report: &Report) -> Self {
         Self::new(&[ServiceCourse::of(report)])
     }
 

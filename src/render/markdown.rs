@@ -4,20 +4,17 @@ use super::batch::NotRun;
 use super::code_spans::{Piece, as_code, pieces};
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
-use super::{over_time, text, verdict_words, without_further_facts};
+use super::{over_time, text, verdict_words};
 use crate::experiment::batch::Batch;
 use squall_core::plan::Implementation;
 use squall_judges::report::format::short;
-use squall_judges::report::{ExtendedReport, Report, with_other};
+use squall_judges::report::{Report, with_other};
 
 /// The report as Markdown, verdict first. `kind` names kinds of message.
-pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(&without_further_facts(report), kind, &Links::default(), None)
-}
-
-/// The same with its picture, and a link to the page of the run. `undone` is as for [`verdict_words`].
-pub(crate) fn render_linked(
-    report: &ExtendedReport,
+///
+/// It has its picture, and a link to the page of the run. `undone` is as for [`verdict_words`].
+pub(crate) fn render(
+    report: &Report,
     kind: &dyn Fn(u8) -> String,
     links: &Links,
     undone: Option<&str>,

@@ -31,7 +31,7 @@ pub(crate) mod tests;
 pub mod text;
 pub(crate) mod times;
 
-use squall_judges::report::{ExtendedReport, Report, RunVerdict};
+use squall_judges::report::RunVerdict;
 
 /// A verdict in words. `undone` says why the command has not done all that was asked for, if it has not.
 /// A pass would then contradict the exit code.
@@ -40,10 +40,4 @@ pub(crate) fn verdict_words(verdict: RunVerdict, undone: Option<&str>) -> String
         Some(why) if verdict == RunVerdict::Pass => format!("incomplete, {why}"),
         _ => verdict.to_string(),
     }
-}
-
-/// A copy of a plain report in the shape that all forms are made from. It has no blame, lost writes or groups
-/// of clients. Only the public functions that take a [`Report`] need it; the program has extended reports.
-fn without_further_facts(report: &Report) -> ExtendedReport {
-    ExtendedReport::from(report.clone())
 }

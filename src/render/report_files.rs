@@ -10,7 +10,7 @@ use crate::system::files::kinds::Kind;
 use crate::system::files::together;
 use crate::system::files::uses::{Files, Refusal};
 use squall_core::plan::Implementation;
-use squall_judges::report::{ExtendedReport, Host};
+use squall_judges::report::{Host, Report};
 use std::path::{Path, PathBuf};
 
 /// The forms of a report in a folder.
@@ -23,7 +23,7 @@ const COMPARISON: &str = "comparison";
 pub(crate) fn write_run_report(
     folder: &Path,
     name: &Path,
-    report: &ExtendedReport,
+    report: &Report,
     page: String,
 ) -> anyhow::Result<()> {
     let document = json::document_of_run(report, &Host::default()) + "\n";
@@ -35,8 +35,8 @@ pub(crate) fn write_run_report(
     let mut forms = vec![
         ("txt", text::full(report, None, &FILED)),
         ("json", document),
-        ("md", markdown::render_linked(report, &kind_name, &links, None)),
-        ("html", html::render_linked(report, &kind_name, &links, None)),
+        ("md", markdown::render(report, &kind_name, &links, None)),
+        ("html", html::render(report, &kind_name, &links, None)),
         (run_page::FORM, page),
     ];
     forms.extend(picture);

@@ -3,21 +3,21 @@
 use super::text;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::{Likelihood, Run};
-use squall_judges::report::{ExtendedReport, with_other};
+use squall_judges::report::{Report, with_other};
 use squall_page::{Additions, Lesson, Recorder, Sheet};
 
 /// The suffix of a page's name in a folder of reports.
 pub(crate) const FORM: &str = "page.html";
 
 /// The page of a run that was recorded.
-pub(crate) fn of_run(plan: &Plan, report: &ExtendedReport, recorder: Recorder) -> String {
+pub(crate) fn of_run(plan: &Plan, report: &Report, recorder: Recorder) -> String {
     with_likelihood(plan, report, recorder, None)
 }
 
 /// The same with the likelihood of its failure over time, if that was measured.
 pub(crate) fn with_likelihood(
     plan: &Plan,
-    report: &ExtendedReport,
+    report: &Report,
     recorder: Recorder,
     likelihood: Option<Likelihood>,
 ) -> String {
@@ -29,28 +29,23 @@ pub(crate) fn with_likelihood(
 }
 
 /// Runs a plan once, for both its report and its page.
-pub(crate) fn recorded(plan: &Plan) -> (ExtendedReport, Recorder) {
+pub(crate) fn recorded(plan: &Plan) -> (Report, Recorder) {
     let mut recorder = Recorder::default();
-    (Run::new(plan).observed_by(&mut recorder).judge().with_evidence().extended_report(), recorder)
+    (Run::new(plan).observed_by(&mut recorder).judge().report(), recorder)
 }
 
 /// Runs a plan with a solution of the Raft lab, and returns its page.
 pub(crate) fn of_lab(plan: &Plan, opens_at: Option<crate::time::Time>) -> String {
     let mut recorder = Recorder::for_lab().opening_at(opens_at);
-    let report = Run::new(plan).observed_by(&mut recorder).judge().with_evidence().extended_report();
+    let report = Run::new(plan).observed_by(&mut recorder).judge().report();
     of_run(plan, &report, recorder)
 }
 
 /// What the page shows of a run, with what led to each broken rule.
-pub(crate) fn sheet(
-    plan: &Plan,
-    report: &ExtendedReport,
-    recorder: Recorder,
-    lesson: Option<Lesson>,
-) -> Sheet {
+pub(crate) fn sheet(plan: &Plan, report: &Report, recorder: Recorder, lesson: Option<Lesson>) -> Sheet {
     Sheet::new(plan, report, recorder, Additions { lesson, ..additions(report) })
 }
 
-fn additions(report: &ExtendedReport) -> Additions {
+fn additions(report: &Report) -> Additions {
     Additions { unserved_group: text::unserved_group(report), ..Additions::default() }
 }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{ClientOutage, ExtendedReport, ServiceFigures};
+use squall_judges::report::{ClientOutage, Report, ServiceFigures};
 
 /// The figures of all clients or of a group.
 #[derive(Serialize)]
@@ -58,13 +58,13 @@ impl Service {
     }
 
     /// The figures of all clients, with each of their outages.
-    pub(crate) fn with_outages(report: &ExtendedReport) -> Self {
+    pub(crate) fn with_outages(report: &Report) -> Self {
         let outage = |outage: &ClientOutage| Outage {
             from_ns: outage.from,
             to_ns: outage.to,
             served_reads: outage.served_reads,
             lasting: outage.is_lasting,
-            phases: report.phases_of(outage).map(|phase| phase.place + 1).collect(),
+            phases: report.phases_of(outage).iter().map(|phase| phase.place + 1).collect(),
         };
         Self {
             outages: Some(report.client_outages.iter().map(outage).collect()),

@@ -20,7 +20,7 @@ use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, FaultSource, Loss, Outcome as Returned, Rejection, StopReason};
 use squall_judges::report::{
-    Election, Host, Judges, LastRecords, Metrics, Outcome, Report, RunVerdict, Window,
+    Assessment, Election, Host, Inquiries, Judges, LastRecords, Metrics, Outcome, Report, RunVerdict, Window,
 };
 
 fn measured(s: &Script, voters: u32) -> Metrics {
@@ -37,7 +37,8 @@ fn reported(s: &Script, plan: &Plan, end: Time) -> Report {
     let evidence = judges.first_violation().and_then(|at| s.play(LastRecords::up_to(at)).into_evidence());
     let file = Some("scenarios/leader-lost.ron".into());
     let outcome = Outcome { file, end, events: 1234, ..Outcome::default() };
-    Report { evidence, ..Report::new(plan, &judges, outcome) }
+    let assessed = Assessment::new(plan, &judges, &outcome);
+    Report::assemble(plan, &judges, &outcome, assessed, Inquiries { evidence, ..Inquiries::default() })
 }
 
 /// Three nodes: n1 is elected at 200 ms, isolated from 500 ms on; n2 and n3 split their votes, n3 is elected
@@ -155,7 +156,7 @@ fn links_that_flap_are_one_row_and_what_lasts_no_time_has_no_end() {
     let nodes = NodeSet::from_iter([NodeId(2)]);
     s.ms(700).event(Address::WORLD, Body::FaultStarted { fault: 3, source, action, nodes });
     let judges = s.play(Judges::new(&plan));
-    let report = Report::new(&plan, &judges, Outcome { end: at(1000), ..Outcome::default() });
+    let report = Report::new(&plan, &judges, &Outcome { end: at(1000), ..Outcome::default() });
     assert_eq!(report.faults.len(), 4);
     let text = shown(&report, 80, false);
     let (_, table) = text.split_once("Faults\n").expect("a section of faults");
@@ -202,15 +203,15 @@ fn the_verdict_is_the_gravest() {
         end: at(10),
         ..Outcome::default()
     };
-    assert_eq!(Report::new(&plan, &led().play(Judges::new(&plan)), stuck).verdict, RunVerdict::Livelock);
+    assert_eq!(Report::new(&plan, &led().play(Judges::new(&plan)), &stuck).verdict, RunVerdict::Livelock);
     let panicked =
         Outcome { panicked: Some("index out of bounds".into()), end: at(10), ..Outcome::default() };
-    let broken = Report::new(&plan, &led().play(Judges::new(&plan)), panicked);
+    let broken = Report::new(&plan, &led().play(Judges::new(&plan)), &panicked);
     assert_eq!(broken.verdict, RunVerdict::Panicked);
     assert!(shown(&broken, 80, false).contains("A node panicked\n  index out of bounds\n"));
 }
 
 fn shown(report: &Report, width: usize, colour: bool) -> String {
     let form = text::Form { width, colour, kind: &|kind| format!("kind {kind}") };
-    text::render(report, Some(&Host { wall_ns: 1_234_567 }), &form)
+    text::full(report, Some(&Host { wall_ns: 1_234_567 }), &form)
 }

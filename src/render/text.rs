@@ -15,12 +15,10 @@ mod process;
 use super::figures;
 pub use super::page::Form;
 use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, blocks};
-use super::without_further_facts;
 use crate::experiment::batch::idle_effects;
 use crate::render::times::short_ns;
 use anstyle::Style;
 pub use brief::brief;
-pub use brief::render_brief;
 pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name};
@@ -34,19 +32,14 @@ use squall_core::property::Property;
 use squall_core::time::Time;
 use squall_core::trace::{Digest, FaultSource, Record};
 use squall_judges::report::format::{count, counted, folded, moment, rounded, short, wrap};
-use squall_judges::report::{DATA_SAFETY, Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
+use squall_judges::report::{DATA_SAFETY, Excuse, Host, Report, RunVerdict, with_other};
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
 
 /// The report with all tables. Its last lines are the command that repeats a failed run, the verdict and the
 /// digest.
-pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
-    full(&without_further_facts(report), host, form)
-}
-
-/// [`render`] with lost writes and groups of clients.
-pub(crate) fn full(report: &ExtendedReport, host: Option<&Host>, form: &Form<'_>) -> String {
+pub fn full(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.body(report, host);
     page.gap();
@@ -65,19 +58,14 @@ pub fn render_end(report: &Report, form: &Form<'_>) -> String {
 }
 
 /// The last lines of the report, after its lost writes.
-pub(crate) fn quiet(report: &ExtendedReport, form: &Form<'_>) -> String {
+pub(crate) fn quiet(report: &Report, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.harm(report);
     page.text + &render_end(report, form)
 }
 
 /// The report of one run among others. Its last lines differ from those of the whole output.
-pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
-    full_among_others(&without_further_facts(report), form)
-}
-
-/// [`render_among_others`] with lost writes and groups of clients.
-pub(crate) fn full_among_others(report: &ExtendedReport, form: &Form<'_>) -> String {
+pub(crate) fn full_among_others(report: &Report, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.body(report, None);
     page.gap();
@@ -98,7 +86,7 @@ pub(super) struct Parts {
     pub(super) parameters: Vec<Block>,
 }
 
-pub(super) fn parts(report: &ExtendedReport, kind: &dyn Fn(u8) -> String) -> Parts {
+pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
     Parts {
         harm: blocks(kind, |page| page.harm(report)),
         notes: blocks(kind, |page| {
@@ -119,7 +107,7 @@ pub(super) fn parts(report: &ExtendedReport, kind: &dyn Fn(u8) -> String) -> Par
 }
 
 impl Page<'_> {
-    fn body(&mut self, report: &ExtendedReport, host: Option<&Host>) {
+    fn body(&mut self, report: &Report, host: Option<&Host>) {
         self.header(report, host);
         self.events(report);
         self.results(report);
@@ -128,7 +116,7 @@ impl Page<'_> {
         self.missed(report);
     }
 
-    fn events(&mut self, report: &ExtendedReport) {
+    fn events(&mut self, report: &Report) {
         self.faults(report);
         self.effects(report);
         self.outages(report);
@@ -137,7 +125,7 @@ impl Page<'_> {
         self.elections(report);
     }
 
-    fn results(&mut self, report: &ExtendedReport) {
+    fn results(&mut self, report: &Report) {
         self.heading("Liveness", "");
         self.grid(figures::table(report, self.room() - 35));
         self.inboxes(report);
@@ -146,7 +134,7 @@ impl Page<'_> {
         self.expectations(report);
     }
 
-    fn header(&mut self, report: &ExtendedReport, host: Option<&Host>) {
+    fn header(&mut self, report: &Report, host: Option<&Host>) {
         let title = self.styled(TITLE, &report.scenario);
         let file = report.file.as_ref().map_or(String::new(), |file| format!("{file}, "));
         let caveat = if unsafe_clause(report).is_some() { ", unsafe" } else { "" };
@@ -185,7 +173,7 @@ impl Page<'_> {
         self.grid(grid);
     }
 
-    fn checks(&mut self, report: &ExtendedReport) {
+    fn checks(&mut self, report: &Report) {
         self.heading("Safety", "");
         let room = self.room() - 42;
         let mut grid = Grid::with_head(["property", "verdict", "examined", "what it requires"]).numbers([2]);
@@ -229,7 +217,7 @@ impl Page<'_> {
         }
     }
 
-    fn violations(&mut self, report: &ExtendedReport) {
+    fn violations(&mut self, report: &Report) {
         for check in &report.checks {
             if let Verdict::Violated(violation) = &check.verdict {
                 self.violation(check.name, violation, report.excuse(check));
@@ -327,7 +315,7 @@ impl Page<'_> {
     }
 
     /// Notes on the verdict.
-    fn notes(&mut self, report: &ExtendedReport) {
+    fn notes(&mut self, report: &Report) {
         if report.cut && report.stop_at_limit().is_none() {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
@@ -440,7 +428,7 @@ pub(super) fn verdict_style(verdict: RunVerdict) -> Style {
     }
 }
 
-fn word(check: &Check, report: &ExtendedReport) -> (&'static str, Style) {
+fn word(check: &Check, report: &Report) -> (&'static str, Style) {
     let excuse = report.excuse(check);
     match check.verdict {
         Verdict::Violated(_) if excuse.is_none() => ("VIOLATED", BAD),

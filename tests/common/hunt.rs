@@ -83,13 +83,13 @@ pub fn hunt_over(software: SharedSoftware, profile: &Profile, strategy: Strategy
 pub fn report(plan: &Plan) -> Report {
     let mut judges = Judges::new(plan);
     let outcome = judge(plan, &mut judges, &mut [], &Options::default());
-    Report::new(plan, &judges, outcome)
+    Report::new(plan, &judges, &outcome)
 }
 
 /// One run of a profile.
 pub fn sample(profile: &Profile, seed: u64) -> Sample {
     let plan = draw(profile, seed);
-    Sample::of(&plan, &report(&plan))
+    Sample::of(&plan, &report(&plan).assessment())
 }
 
 /// The first seed from `start` on with which a planted bug is found.

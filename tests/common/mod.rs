@@ -66,7 +66,7 @@ pub fn report(plan: &Plan, seed: u64) -> Report {
     let mut judges = Judges::new(plan);
     let outcome = judge(&Plan { seed, ..plan.clone() }, &mut judges, &mut [], &Options::default());
     assert_eq!(outcome.panicked, None);
-    Report::new(plan, &judges, outcome)
+    Report::new(plan, &judges, &outcome)
 }
 
 /// All scenario files that are shipped, in order.

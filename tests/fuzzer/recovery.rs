@@ -10,7 +10,7 @@ use squall_core::rng::{Expansion, Rate};
 use squall_core::time::{Duration, LocalTime};
 use squall_fuzzer::fuzz::{Drawn, Failure, Strategy};
 use squall_fuzzer::runner::{self, Hunt, RandomRun, Run};
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::report::{Assessment, RunVerdict};
 use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::{read, write};
 
@@ -147,8 +147,8 @@ fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
 }
 
 /// The report on a plan that was written as a scenario and read again.
-fn replayed(plan: &Plan, software: SharedSoftware) -> Report {
-    Run::over(software, &write(plan)).expect("a scenario").judge().report()
+fn replayed(plan: &Plan, software: SharedSoftware) -> Assessment {
+    Run::over(software, &write(plan)).expect("a scenario").judge().assess()
 }
 
 fn assert_caught(strategy: Strategy, timers: Timers, pre_vote: bool, deadlock: Deadlock) {
@@ -271,7 +271,10 @@ fn software_without_heartbeats_recovers_from_open_breakers() {
 fn a_load_above_what_a_small_window_carries_owes_progress_and_no_service() {
     let profile = shipped("default");
     let RandomRun { plan, report, .. } = Hunt::new(&profile, Strategy::Blind).hunter().run(1649);
-    assert!(plan.cluster.raft.flow.max_inflight_bytes.is_some() && report.client_availability() < Some(0.1));
+    assert!(
+        plan.cluster.raft.flow.max_inflight_bytes.is_some()
+            && report.service.done * 10 < report.service.invoked
+    );
     assert!(plan.expectations.iter().any(|it| matches!(it, Expectation::Progress { .. })));
     assert_eq!(report.verdict, RunVerdict::Pass);
 }

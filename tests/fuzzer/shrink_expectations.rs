@@ -20,7 +20,8 @@ fn shrunk(original: &Plan) -> (Plan, Report, Report) {
     let again = find(&smallest.plan);
     assert_eq!(again.failure.map(|it| it.signature), Some(failure.signature));
     assert!(smallest.plan.duration <= original.duration);
-    (smallest.plan, finding.report, again.report)
+    let (before, after) = (report(original), report(&smallest.plan));
+    (smallest.plan, before, after)
 }
 
 fn scenario(rest: &str) -> Plan {

@@ -344,7 +344,7 @@ fn an_impossible_effect_names_time_node_and_index() {
     let plan = with_breakers("");
     for (software, what) in [(&NO_FIRST_APPEND, "appends entry 2"), (&NO_FIRST_APPLY, "applies entry")] {
         let plan = with_software(&plan, software);
-        let report = squall_fuzzer::runner::Run::new(&plan).judge().bare_report();
+        let report = squall_fuzzer::runner::Run::new(&plan).judge().assess();
         let told =
             format!("at {} the adapter reported an impossible effect of n1: it {what}", report.simulated);
         assert!(report.panicked.as_ref().is_some_and(|why| why.starts_with(&told)), "{:?}", report.panicked);

@@ -4,8 +4,8 @@ use crate::common::{plan, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::extended_report;
-use squall_judges::report::{ExtendedReport, Judgement};
+use squall_fuzzer::runner::report;
+use squall_judges::report::{Judgement, Report};
 use std::ops::Range;
 
 const TIMERS: &[&str] = &[
@@ -66,9 +66,9 @@ pub(crate) fn scenario(seed: u64, seconds: u64, expectations: &str) -> String {
     )
 }
 
-fn run(seed: u64, seconds: u64) -> (String, ExtendedReport) {
+fn run(seed: u64, seconds: u64) -> (String, Report) {
     let text = scenario(seed, seconds, EXPECTATIONS);
-    let report = extended_report(&plan(&text));
+    let report = report(&plan(&text));
     (text, report)
 }
 

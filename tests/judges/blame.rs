@@ -7,7 +7,7 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Hindrance, Impact, Observer, Origin, Record, Setting};
 use squall_fuzzer::runner::{self, Harm, Options, Proof, Prover};
-use squall_judges::report::{Awaited, ExtendedReport, Judges, Report, Source, Suspect};
+use squall_judges::report::{Awaited, Judges, Report, Source, Suspect};
 
 /// Three voters of which n1 leads first, with this in their cluster and these faults.
 fn scenario(cluster: &str, faults: &str, seed: u64) -> Plan {
@@ -17,7 +17,7 @@ fn scenario(cluster: &str, faults: &str, seed: u64) -> Plan {
     ))
 }
 
-fn longest(report: &ExtendedReport) -> usize {
+fn longest(report: &Report) -> usize {
     (0..report.outages.len()).max_by_key(|place| report.outages[*place].length).expect("an outage")
 }
 
@@ -42,8 +42,8 @@ fn exactly_the_faults_that_stood_in_every_way_are_blamed() {
         (calm, r#"(id: "other", at: "1s", for: "5s", do: Skew(nodes: All, back: "1s"))"#, &["cut"]),
     ] {
         for seed in 0..10 {
-            let report = runner::extended_report(&scenario(cluster, &format!("{CUT}, {other}"), seed));
-            let mut blamed = report.outage_faults(longest(&report));
+            let report = runner::report(&scenario(cluster, &format!("{CUT}, {other}"), seed));
+            let mut blamed = report.outages[longest(&report)].blame.fault_names();
             blamed.sort_unstable();
             assert_eq!(blamed, wanted, "{other}, seed {seed}: {:?}", report.outages);
         }
@@ -55,15 +55,15 @@ fn a_fault_that_adds_nothing_to_an_earlier_one_is_not_blamed() {
     let faults = format!(
         r#"{CUT}, (id: "down", at: "1s", for: "5s", do: Crash(Node(3))), (id: "late", at: "3s", for: "2s", do: Mute(Node(1)))"#
     );
-    let report = runner::extended_report(&scenario("", &faults, 0));
-    assert_eq!(report.outage_faults(longest(&report)), ["cut", "down"]);
+    let report = runner::report(&scenario("", &faults, 0));
+    assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["cut", "down"]);
 }
 
 #[test]
 fn a_follower_is_not_blamed_while_the_others_stay_with_a_deaf_leader() {
     let faults = r#"(id: "deaf", at: "2s", for: "3s", do: Deaf(Node(1))), (id: "down", at: "1s", for: "5s", do: Crash(Node(3)))"#;
-    let report = runner::extended_report(&scenario("", faults, 0));
-    assert_eq!(report.outage_faults(longest(&report)), ["deaf"]);
+    let report = runner::report(&scenario("", faults, 0));
+    assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["deaf"]);
 }
 
 #[test]
@@ -77,8 +77,13 @@ fn what_kept_a_handover_from_ending_an_outage_is_blamed() {
     ] {
         for seed in 0..10 {
             let plan = scenario("raft: (pre_vote: true, check_quorum: true)", &faults, seed);
-            let report = runner::extended_report(&plan);
-            assert_eq!(report.outage_faults(longest(&report)), wanted, "seed {seed}: {:?}", report.outages);
+            let report = runner::report(&plan);
+            assert_eq!(
+                report.outages[longest(&report)].blame.fault_names(),
+                wanted,
+                "seed {seed}: {:?}",
+                report.outages
+            );
         }
     }
 }
@@ -91,10 +96,10 @@ fn a_backlog_is_followed_to_what_built_it_up() {
         faults,
         0,
     );
-    let report = runner::extended_report(&plan);
+    let report = runner::report(&plan);
     let outage = report.client_outages.last().expect("operations fail");
     assert!(outage.to > Time::ZERO + Duration::from_secs(4), "{outage:?}");
-    assert_eq!(report.phases_of(outage).last().expect("a phase").faults(), ["flood"]);
+    assert_eq!(report.phases_of(outage).last().expect("a phase").blame.fault_names(), ["flood"]);
 }
 
 #[test]
@@ -103,7 +108,7 @@ fn a_slow_period_has_a_blame_although_there_is_no_outage() {
     let faults = r#"(id: "disk", at: "2s", do: SlowDisk(target: Node(1), flush: Constant("100ms")))"#;
     let mut plan = scenario(cluster, faults, 0);
     plan.clients.as_mut().expect("clients").timeout = Duration::from_millis(180);
-    let report = runner::extended_report(&plan);
+    let report = runner::report(&plan);
     let [period] = &report.slow_periods[..] else { panic!("{:?}", report.slow_periods) };
     assert_eq!(period.blame.awaited, Awaited::Operation(NodeId(1)));
     assert_eq!(period.blame.shares[0].channels(), [Channel::Disk(NodeId(1))]);
@@ -111,8 +116,8 @@ fn a_slow_period_has_a_blame_although_there_is_no_outage() {
 
 #[test]
 fn a_setting_is_blamed_if_no_fault_is() {
-    let report = runner::extended_report(&shipped("outages/timers-too-short"));
-    let blame = &report.blames[longest(&report)];
+    let report = runner::report(&shipped("outages/timers-too-short"));
+    let blame = &report.outages[longest(&report)].blame;
     assert_eq!(
         blame.shares.iter().map(|it| &it.source).collect::<Vec<_>>(),
         [&Source::Setting(Setting::Latency)]
@@ -123,9 +128,9 @@ fn a_setting_is_blamed_if_no_fault_is() {
 fn software_that_deadlocks_is_said_to_wait() {
     let mut plan = shipped("findings/raft-rs-priority-deadlock");
     plan.cluster.implementation = squall_core::plan::Implementation::RaftRs;
-    let report = runner::extended_report(&plan);
+    let report = runner::report(&plan);
     let place = longest(&report);
-    let (outage, blame) = (&report.outages[place], &report.blames[place]);
+    let (outage, blame) = (&report.outages[place], &report.outages[place].blame);
     assert!(blame.has_waited && blame.unhindered.saturating_mul(2) > outage.length, "{outage:?}");
 }
 
@@ -178,14 +183,14 @@ fn records_alone_show_cuts_and_crashes() {
     let mut judges = Judges::new(&plan);
     let end = runner::watch(&plan, 0, &mut RecordsOnly(&mut judges), &Options::default()).expect("no panic");
     let outcome = squall_judges::report::Outcome { end: end.time, ..Default::default() };
-    let report = ExtendedReport::new(Report::new(&plan, &judges, outcome), &plan, &judges, None);
-    assert_eq!(report.outage_faults(longest(&report)), ["cut", "down"]);
+    let report = Report::new(&plan, &judges, &outcome);
+    assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["cut", "down"]);
 }
 
 #[test]
 fn an_early_outage_keeps_its_blame_through_a_long_run_with_losses() {
     let run = |duration: &str| {
-        runner::extended_report(&plan(&format!(
+        runner::report(&plan(&format!(
             r#"(format: 1, name: "test", duration: "{duration}", cluster: (voters: 3, first_leader: 1, raft: (pre_vote: true)),
                 clients: (count: 2, arrival: OpenLoop(rate: 300)),
                 faults: [(id: "slow", at: "1s", for: "2s", do: Delay(links: Node(1), by: Constant("700ms"))),
@@ -194,13 +199,13 @@ fn an_early_outage_keeps_its_blame_through_a_long_run_with_losses() {
     };
     let (short, long) = (run("8s"), run("240s"));
     assert!(long.counters.frames_lost.random > 10_000, "enough for the ledger to forget some");
-    assert_eq!(short.outage_faults(1), ["slow"]);
+    assert_eq!(short.outages[1].blame.fault_names(), ["slow"]);
     assert_eq!(long.outages[..short.outages.len()], short.outages);
 }
 
 /// The proof for each fault of a run, for its longest outage.
 fn proofs(plan: &Plan) -> Vec<Proof> {
-    let report = runner::extended_report(plan);
+    let report = runner::report(plan);
     let outage = &report.outages[longest(&report)];
     let (to, all): (_, Vec<_>) =
         (outage.from + outage.length, report.faults.iter().filter_map(Suspect::since).collect());
@@ -221,7 +226,7 @@ fn the_longer_runs_for_a_later_outage_give_an_earlier_one_the_same_proof() {
     let faults = r#"(at: "1s", do: Crash(Node(3))),
         (at: "2s", for: "2s", do: Crash(Node(1))), (at: "6s", for: "1s", do: Crash(Node(2)))"#;
     let plan = scenario("", faults, 0);
-    let report = runner::extended_report(&plan);
+    let report = runner::report(&plan);
     let lasting = Suspect::since(&report.faults[0]).expect("it began");
     let inquiry = |place: usize| {
         let outage = &report.outages[place];
@@ -286,7 +291,7 @@ fn an_overload_outlasts_its_fault_only_in_an_outage_that_does() {
             clients: (count: 8, arrival: OpenLoop(rate: 400), retry_after: "100ms", sessions: true, timeout: "1s"),
             faults: [(at: "1s", for: "4s", do: Slow(target: All, factor: 5))])"#,
     );
-    let report = runner::extended_report(&plan);
+    let report = runner::report(&plan);
     let is_early =
         |from: Time, length| from > Time::ZERO && from + length < Time::ZERO + Duration::from_secs(5);
     let early: Vec<_> = report.outages.iter().filter(|it| is_early(it.from, it.length)).collect();
@@ -316,7 +321,7 @@ fn a_node_that_only_lags_after_a_crash_of_a_storm_is_not_said_to_crash_again() {
 
     let mut lags = 0;
     for seed in 0..100 {
-        let report = runner::extended_report(&Plan { seed, ..storm.clone() });
+        let report = runner::report(&Plan { seed, ..storm.clone() });
         for outage in &report.outages {
             let Some((_, rest)) = outage.why.split_once(" crashed while ") else { continue };
             let (lagging, _) = rest.split_once(" had yet to catch up").expect("a lag");

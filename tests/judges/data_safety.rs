@@ -85,7 +85,7 @@ fn no_drawn_scenario_passes_if_its_history_shows_a_lost_write() {
     for seed in seeds {
         let plan = probed(seed, &aims[(seed / 3 % aims.len() as u64) as usize]);
         let mut records: Vec<Record> = Vec::new();
-        let report = Run::new(&plan).observed_by(&mut records).judge().bare_report();
+        let report = Run::new(&plan).observed_by(&mut records).judge().assess();
         let lost = lost_keys(&records);
 
         let text = || squall_language::scenario::write(&plan);

@@ -2,15 +2,15 @@
 
 use crate::common::plan;
 use squall_core::time::Duration;
-use squall_fuzzer::runner::extended_report;
+use squall_fuzzer::runner::report;
 use squall_judges::report::format::rounded_alike;
-use squall_judges::report::{ExtendedReport, GroupService};
+use squall_judges::report::{GroupService, Report};
 
-fn run(rest: &str, seed: u64) -> ExtendedReport {
-    extended_report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))
+fn run(rest: &str, seed: u64) -> Report {
+    report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))
 }
 
-fn assert_says(report: &ExtendedReport, place: usize, text: &str) {
+fn assert_says(report: &Report, place: usize, text: &str) {
     let why = &report.expectations[place].why;
     assert!(why.replace(',', "").contains(text), "seed {}: {text:?} is not in {why:?}", report.seed);
 }
@@ -117,9 +117,15 @@ fn a_downtime_of_writes_is_that_of_the_clients_who_write() {
         expect: [Downtime(clients: "w", at_most: "500ms"), Downtime(of: Writes, at_most: "500ms"),
                  Downtime(of: Writes, clients: "w", at_most: "500ms"), Downtime(clients: "r", at_most: "500ms")]"#;
     let report = run(rest, 0);
-    let of_writers = report.shortfall(0).expect("writes stall");
-    assert_eq!([report.shortfall(1), report.shortfall(2)], [Some(of_writers); 2]);
-    assert_eq!(report.shortfall(3), None, "readers are served");
+    let of_writers = report.expectations[0].measured.shortfall.as_ref().expect("writes stall");
+    assert_eq!(
+        [
+            report.expectations[1].measured.shortfall.as_ref(),
+            report.expectations[2].measured.shortfall.as_ref()
+        ],
+        [Some(of_writers); 2]
+    );
+    assert_eq!(report.expectations[3].measured.shortfall.as_ref(), None, "readers are served");
 
     // Shrinking writes plans as text.
     let read = plan(&format!(r#"(format: 1, name: "test", {rest})"#));
@@ -138,7 +144,7 @@ fn breakers_of_clients_are_blamed_only_if_they_bar_the_leader() {
         assert!(report.counters.breakers.opened > 0, "{fault}");
         let outage =
             report.outages.iter().find(|outage| outage.why.contains("breakers kept clients from n1"));
-        outage.map(|outage| outage.fault.clone())
+        outage.map(|outage| outage.blame.main_fault().map(str::to_owned))
     };
     for fault in ["ApplyStall(Leader)", "Slow(Leader, 200)", "DiskStall(Nodes([2, 3]))"] {
         assert_eq!(blamed(fault), Some(Some("f".into())), "{fault}");

@@ -61,8 +61,8 @@ fn the_checkers_do_not_see_which_bug_was_planted() {
         let verdicts =
             |report: Report| report.checks.into_iter().map(|check| check.verdict).collect::<Vec<Verdict>>();
         let (knowing, blind) = (
-            Report::new(&plan, &knowing, outcome.clone()),
-            Report::new(&tame, &blind, Outcome { ..outcome }),
+            Report::new(&plan, &knowing, &outcome.clone()),
+            Report::new(&tame, &blind, &Outcome { ..outcome }),
         );
         assert_eq!(verdicts(knowing), verdicts(blind), "{}", exhibit.name);
     }

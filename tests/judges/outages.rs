@@ -30,7 +30,7 @@ fn assert_cause(has_leader: bool, (cluster, faults): (&str, &str), why: &str, fa
         let report = run(cluster, faults, "", seed);
         let outages = report.outages.iter().filter(|outage| outage.leader.is_some() == has_leader);
         let longest = outages.max_by_key(|outage| outage.length).expect("an outage");
-        if !longest.why.contains(why) || longest.fault.as_deref() != Some(fault) {
+        if !longest.why.contains(why) || longest.blame.main_fault() != Some(fault) {
             wrong.push((seed, longest.clone()));
         }
     }
@@ -152,7 +152,7 @@ fn after_effects_are_put_down_to_their_fault() {
             let report = run("", &format!(r#"(id: "f", at: "1s", for: "2s", do: {action})"#), "", seed);
             let later = &report.outages[1..];
             assert!(
-                !later.is_empty() && later.iter().all(|it| it.fault.is_some()),
+                !later.is_empty() && later.iter().all(|it| it.blame.main_fault().is_some()),
                 "{action}, {seed}: {later:#?}"
             );
         }
@@ -202,5 +202,5 @@ fn a_quorum_that_needs_a_lagging_voter_is_explained() {
     let outages = report(&plan(text), 0).outages;
     let first = outages.iter().find(|outage| outage.leader.is_some()).expect("an outage under n1");
     assert!(first.why.contains("n2 crashed") && first.why.contains("a slow link"), "{}", first.why);
-    assert_eq!(first.fault.as_deref(), Some("second"));
+    assert_eq!(first.blame.main_fault(), Some("second"));
 }

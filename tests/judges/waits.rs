@@ -7,22 +7,22 @@ use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::Setting;
 use squall_fuzzer::fuzz::draw;
 use squall_fuzzer::runner::{self, in_order};
-use squall_judges::report::{Blame, ExtendedReport, Source};
+use squall_judges::report::{Blame, Report, Source};
 use std::ops::ControlFlow;
 
 const ACCUSATION: &str = "the implementation waited";
 
 /// The reason and the blame of each outage, lag and slow period.
-fn reasons(report: &ExtendedReport) -> Vec<(&str, &Blame)> {
-    let outages = report.outages.iter().map(|outage| outage.why.as_str()).zip(&report.blames);
-    let lags = report.lags.iter().map(|lag| lag.why.as_deref().unwrap_or("")).zip(&report.lag_blames);
+fn reasons(report: &Report) -> Vec<(&str, &Blame)> {
+    let outages = report.outages.iter().map(|outage| (outage.why.as_str(), &outage.blame));
+    let lags = report.lags.iter().map(|lag| (lag.why.as_deref().unwrap_or(""), &lag.blame));
     let slow = report.slow_periods.iter().map(|period| (period.why.as_str(), &period.blame));
     outages.chain(lags).chain(slow).collect()
 }
 
 /// The reasons that accuse the software in a run. Text and data have to agree on them.
 fn accusations(plan: &Plan) -> Vec<String> {
-    let report = runner::extended_report(plan);
+    let report = runner::report(plan);
     let mut all = Vec::new();
     for (why, blame) in reasons(&report) {
         assert_eq!(why.contains(ACCUSATION), blame.has_waited, "{}, seed {}: {why}", plan.name, plan.seed);
@@ -91,9 +91,9 @@ fn scenario(fields: &str) -> Plan {
 /// The reason for the longest outage of a run, and the sorted names of the faults and settings that are
 /// blamed.
 fn longest_outage(plan: &Plan) -> (String, Vec<String>) {
-    let report = runner::extended_report(plan);
-    let outages = report.outages.iter().zip(&report.blames);
-    let (outage, blame) = outages.max_by_key(|(outage, _)| outage.length).expect("an outage");
+    let report = runner::report(plan);
+    let outage = report.outages.iter().max_by_key(|outage| outage.length).expect("an outage");
+    let blame = &outage.blame;
     assert!(!blame.has_waited, "{}", outage.why);
     assert_eq!(runner::idle_candidate(plan, &report), None);
     (outage.why.clone(), names(blame))
@@ -155,7 +155,7 @@ fn a_priority_is_blamed_if_its_node_can_not_win_itself() {
 
 #[test]
 fn distance_is_blamed_with_the_fault_that_took_the_near_voter() {
-    let report = runner::extended_report(&scenario(
+    let report = runner::report(&scenario(
         r#"cluster: (voters: 3, first_leader: 1, raft: (election_timeout: ("150ms", "900ms"), pre_vote: true),
             disk: (flush: Constant("10ms"))),
         network: (
@@ -165,8 +165,8 @@ fn distance_is_blamed_with_the_fault_that_took_the_near_voter() {
         clients: (count: 1, arrival: ClosedLoop(think: "300ms"), mix: (put: 1.0)),
         faults: [(id: "crash", at: "2s", do: Crash(Node(2)))]"#,
     ));
-    let (outage, blame) = report.outages.iter().zip(&report.blames).next_back().expect("an outage");
-    assert_eq!(names(blame), ["Distance", "crash"], "{}", outage.why);
+    let outage = report.outages.last().expect("an outage");
+    assert_eq!(names(&outage.blame), ["Distance", "crash"], "{}", outage.why);
     assert_eq!(
         outage.why,
         "n2 was down, and each commit needed a round trip of 140ms to 146ms from n1 to n3"
@@ -175,7 +175,7 @@ fn distance_is_blamed_with_the_fault_that_took_the_near_voter() {
 
 #[test]
 fn a_leader_that_is_set_to_give_snapshots_up_is_not_accused() {
-    let report = runner::extended_report(&scenario(
+    let report = runner::report(&scenario(
         r#"cluster: (voters: 3, first_leader: 1,
             raft: (snapshot_every: 2000, snapshot_transfer: "1s", snapshot_timeout: "500ms")),
         clients: (count: 2, arrival: OpenLoop(rate: 30)),
@@ -192,7 +192,7 @@ fn compaction_and_timers_that_are_too_alike_are_blamed() {
         ("incidents/snapshot-loop", Setting::Compaction),
         ("incidents/equal-election-timeouts", Setting::TimeoutRange),
     ] {
-        let report = runner::extended_report(&shipped(name));
+        let report = runner::report(&shipped(name));
         let all = reasons(&report);
         let mut shares = all.iter().flat_map(|(_, blame)| &blame.shares);
         assert!(shares.any(|share| share.source == Source::Setting(setting)), "{name}: {all:?}");

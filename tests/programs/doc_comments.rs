@@ -33,7 +33,7 @@ fn front_page_2() -> Result<(), squall::scenario::Errors> {
 fn front_page_3() -> Result<(), squall::scenario::Errors> {
     let text = squall::scenario::shipped::find("leader-crash")[0].text;
     let (plan, _) = squall::scenario::read(text)?;
-    let report = squall::Run::new(&plan).with_seed(7).judge().extended_report();
+    let report = squall::Run::new(&plan).with_seed(7).judge().report();
 
     for election in &report.elections {
         println!("no leader for {}, {} split votes", election.vacant, election.split_votes);

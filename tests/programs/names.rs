@@ -5,7 +5,7 @@
 use squall::ids::{Index, NodeId, Term, WriteId};
 use squall::plan::Plan;
 use squall::replica::*;
-use squall::report::{Election, ExtendedReport, ServiceFigures};
+use squall::report::{Election, Report, ServiceFigures};
 use squall::testing::Storm;
 use squall::time::{Duration, LocalTime};
 
@@ -98,7 +98,7 @@ fn fuzz_with_a_limit_on_shrinking() {
 }
 
 fn read_figures(plan: &Plan) {
-    let report: ExtendedReport = squall::Run::new(plan).judge().extended_report();
+    let report: Report = squall::Run::new(plan).judge().report();
     let _: Option<&Election> = report.elections.first();
     let _: &ServiceFigures = &report.clients;
 }

@@ -175,7 +175,7 @@ fn run_as_expected(plan: &Plan, seed: u64, seen: &mut Seen) {
     let outcome = judge(&plan, &mut judges, &mut [seen], &Options::default());
     assert_eq!(outcome.panicked, None);
 
-    let expectations = Report::new(&plan, &judges, outcome).expectations;
+    let expectations = Report::new(&plan, &judges, &outcome).expectations;
     assert!(!expectations.is_empty(), "{} expects nothing", plan.name);
     assert!(expectations.iter().all(|it| it.verdict == Judgement::Held), "{}, seed {seed}", plan.name);
 }

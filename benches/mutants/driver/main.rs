@@ -53,8 +53,6 @@ fn hunt(seeds: u64, seconds: u64) -> ExitCode {
     let (profile, _) = scenario::read_profile(text).expect("it is valid");
     let mut hunt = Hunt::new(&profile, Strategy::Learning);
 
-    hunt.has_blame = false;
-
     let began = Instant::now();
     let pulse = Pulse::of_this_thread();
     std::thread::spawn(move || end_if_stuck(&pulse, seconds));
@@ -97,7 +95,7 @@ fn end_if_stuck(pulse: &Pulse, seconds: u64) -> ! {
 fn run(plans: impl IntoIterator<Item = Plan>) -> ExitCode {
     let mut code = ExitCode::SUCCESS;
     for plan in plans {
-        match runner::report(&plan).verdict {
+        match runner::Run::new(&plan).judge_with(squall_judges::report::Judges::new(&plan)).assess().verdict {
             RunVerdict::Pass => {}
             RunVerdict::Vacuous | RunVerdict::Undecided => code = ExitCode::from(NO_VERDICT),
             _ => return ExitCode::from(FAILED),

@@ -1,7 +1,7 @@
 //! What a finding expects, in words.
 
 use squall_core::plan::{Expectation, Plan};
-use squall_judges::report::{Judgement, Report};
+use squall_judges::report::{Assessment, Judgement};
 
 /// The plan with a demand, such as "a leader has to be elected".
 pub(crate) fn with_demand(mut plan: Plan, demand: &str) -> Plan {
@@ -10,7 +10,7 @@ pub(crate) fn with_demand(mut plan: Plan, demand: &str) -> Plan {
 }
 
 /// Makes the failed expectation of a random run its demand, unless it has one already.
-pub(crate) fn state_failed(plan: &mut Plan, report: &Report) {
+pub(crate) fn state_failed(plan: &mut Plan, report: &Assessment) {
     let failed = report.expectations.iter().find(|expected| expected.verdict == Judgement::Failed);
     let Some(failed) = failed.filter(|_| plan.demand.is_none()) else { return };
 

@@ -21,7 +21,7 @@ use crate::draw::features::Drawn;
 use crate::hunt::hunter::{Hunt, Hunter, RandomRun};
 use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
-use crate::run::judged::Run;
+use crate::run::judged::{JudgedRun, Run};
 use crate::run::one::Options;
 use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_files};
 use crate::shrink::search::{Shrink, Shrunk};
@@ -29,7 +29,7 @@ use crate::shrink::signature::{Failure, slug_of};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time;
-use squall_judges::report::{Report, RunVerdict, shell_word};
+use squall_judges::report::{Assessment, Evidence, Inquiries, Report, RunVerdict, shell_word};
 use squall_language::adapters;
 use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::vocabulary::Language;
@@ -162,7 +162,8 @@ impl Storm {
                 continue;
             }
             let is_repeated = self.software.is_some() || repeat::is_repeated(number, plan.seed);
-            let report = checked_report(plan, is_repeated);
+            let (run, assessed) = checked_run(plan, is_repeated);
+            let report = run.report_from(assessed, Inquiries::default());
             unjudged.extend(report.liveness_not_judged().map(|why| (path, why)));
             if report.failed() {
                 let again = match self.software {
@@ -197,8 +198,9 @@ impl Storm {
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
         if let Some((seed, plan, report)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
-                let mut again = checked_report(&plan, false);
+                let (run, mut again) = checked_run(&plan, false);
                 repeat::keep_own_violation(report, &mut again);
+                let again = run.report_from(again, Inquiries::default());
                 let story = describe_failure(Path::new(profile), &plan, &again);
                 panic!("{story}replay: {}", replay(Some(seed)));
             }
@@ -223,7 +225,7 @@ impl Storm {
 
     /// The seed, plan and report of the first random run that fails.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
-    fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Report)> {
+    fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Assessment)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
         let mut ranges = read_profile(profile);
         ranges.implementation = self.implementation().unwrap_or(ranges.implementation);
@@ -235,7 +237,7 @@ impl Storm {
             let RandomRun { plan, report, effects, .. } = hunter.run(seed);
             let report = self.repeat(report, &plan, seed - seeds.start, seed);
             let lacking = report.reason().filter(|_| report.verdict == RunVerdict::Vacuous);
-            let lacking = lacking.map(|reason| reason + &notes(&report));
+            let lacking = lacking.map(|reason| reason + &notes(&report.mistakes));
             let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
             let owed = [Drawn::OwesLeader, Drawn::OwesProgress].map(|it| Drawn::of(&plan).contains(&it));
             (has_failed.then_some((seed, plan, report)), lacking, owed, effects)
@@ -294,7 +296,7 @@ impl Storm {
     }
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
-    fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
+    fn repeat(&self, report: Assessment, plan: &Plan, number: u64, seed: u64) -> Assessment {
         if Failure::of(&report).is_some() {
             return repeat::repeat(report, plan, (true, false), &Options::default);
         }
@@ -308,20 +310,20 @@ impl Storm {
 
         // A run that passes may have ended early, so two whole runs are compared. Only their difference
         // counts: a seed has to get the same verdict wherever the hunt begins.
-        let whole = is_repeated.then(|| checked_report(plan, true));
+        let whole = is_repeated.then(|| checked_run(plan, true).1);
         whole.filter(|whole| whole.nondeterminism.is_some()).unwrap_or(report)
     }
 
     /// The finding for a run that has failed with this report.
-    fn found(&self, profile: &str, seed: u64, plan: Plan, report: Report) -> Found {
+    fn found(&self, profile: &str, seed: u64, plan: Plan, report: Assessment) -> Found {
         eprintln!("{profile}: seed {seed} fails; shrinking it, which `Storm::shrink_within` can limit");
-        let (smallest, report, note) = match self.shrink(&plan) {
-            Some((smallest, report)) => (smallest, report, ""),
-            None => (plan.clone(), report, FAILS_SOMETIMES),
+        let (smallest, report, evidence, note) = match self.shrink(&plan) {
+            Some((smallest, Finding { report, evidence, .. })) => (smallest, report, evidence, ""),
+            None => (plan.clone(), report, None, FAILS_SOMETIMES),
         };
 
         let failure = Failure::of(&report).expect("both reports are of failed runs");
-        let head = head(profile, &Plan { seed, ..plan }, &failure, &report);
+        let head = head(profile, &Plan { seed, ..plan }, &failure, (&report, evidence.as_ref()));
 
         // No program could load software that was handed in, so the file names none.
         let mut portable = smallest.clone();
@@ -330,19 +332,19 @@ impl Storm {
         Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
     }
 
-    /// The smallest plan that fails like this one, with its report; `None` if either passes when repeated.
+    /// The smallest plan that fails like this one, with its run; `None` if either passes when repeated.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
-    fn shrink(&self, plan: &Plan) -> Option<(Plan, Report)> {
+    fn shrink(&self, plan: &Plan) -> Option<(Plan, Finding)> {
         let began = std::time::Instant::now();
-        let Finding { failure, script, report } = findings::find(plan);
-        let original = failure?;
+        let first = findings::find(plan);
+        let original = first.failure.clone()?;
 
         // A run that can't be written as a script stays as it was drawn.
-        let scripted = findings::statable(script).ok().and_then(|script| {
+        let scripted = findings::statable(first.script.clone()).ok().and_then(|script| {
             let failure = findings::find(&script).failure?;
             failure.is_alike(&original).then_some((script, failure))
         });
-        let Some((script, failure)) = scripted else { return Some((plan.clone(), report)) };
+        let Some((script, failure)) = scripted else { return Some((plan.clone(), first)) };
 
         let mut run = shrink_attempts::attempts_like(&script);
         let Shrunk { plan: smallest, .. } = Shrink::new(script, failure, &mut run, &mut |_| {})
@@ -351,8 +353,8 @@ impl Storm {
             .within(Shrink::USUAL_EVENTS)
             .until(&|| began.elapsed() >= self.shrinking_budget)
             .finish();
-        let Finding { failure, report, .. } = findings::find(&smallest);
-        Some((shrunk::named(smallest, &failure?.signature), report))
+        let last = findings::find(&smallest);
+        Some((shrunk::named(smallest, &last.failure.as_ref()?.signature), last))
     }
 
     /// The implementation that replaces those of scenarios and profiles, if any.
@@ -382,38 +384,39 @@ impl fmt::Display for Found {
     }
 }
 
-/// The report of a whole run, which is repeated if it fails or `is_repeated`.
-fn checked_report(plan: &Plan, is_repeated: bool) -> Report {
-    let report = Run::new(plan).judge().with_evidence().report();
-    repeat::repeat(report, plan, (is_repeated, false), &Options::default)
-}
-
-/// The message about a scenario that failed.
-fn describe_failure(path: &Path, plan: &Plan, report: &Report) -> String {
-    let name = path.display().to_string();
-    let story = Failure::of(report).map_or(String::new(), |it| head(&name, plan, &it, report));
-    let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
-    let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
-    let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
-    let lost = Run::new(plan).judge().extended_report().lost_writes;
-    let lost = lost.map_or(String::new(), |lost| format!("\n{lost}."));
-    format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(report))
-}
-
-/// The story of a failure, as a comment.
-fn head(from: &str, plan: &Plan, failure: &Failure, report: &Report) -> String {
-    let kind_name = |kind| message_kinds::kind_name_in(plan.cluster.implementation, kind).to_owned();
-    shrunk::head(from, plan, &failure.signature, report, &kind_name)
-}
-
 /// Prints a line even if the test passes: the test harness keeps back only what `eprintln!` prints.
 fn warn(line: &str) {
     let _ = writeln!(io::stderr(), "{line}");
 }
 
+/// Makes a run and assesses it. If it fails, or `is_repeated`, a second run has to be the same.
+fn checked_run(plan: &Plan, is_repeated: bool) -> (JudgedRun<'_>, Assessment) {
+    let run = Run::new(plan).judge();
+    let assessed = repeat::repeat(run.assess(), plan, (is_repeated, false), &Options::default);
+    (run, assessed)
+}
+
+/// The message about a scenario that failed.
+fn describe_failure(path: &Path, plan: &Plan, report: &Report) -> String {
+    let (name, assessed) = (path.display().to_string(), report.assessment());
+    let run = (&assessed, report.evidence.as_ref());
+    let story = Failure::of(&assessed).map_or(String::new(), |failure| head(&name, plan, &failure, run));
+    let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
+    let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
+    let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
+    let lost = report.lost_writes.map_or(String::new(), |lost| format!("\n{lost}."));
+    format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(&report.mistakes))
+}
+
+/// The story of a failure, as a comment.
+fn head(from: &str, plan: &Plan, failure: &Failure, run: (&Assessment, Option<&Evidence>)) -> String {
+    let kind_name = |kind| message_kinds::kind_name_in(plan.cluster.implementation, kind).to_owned();
+    shrunk::head(from, plan, &failure.signature, run, &kind_name)
+}
+
 /// The mistakes that a run shows, each on a new line.
-fn notes(report: &Report) -> String {
-    report.mistakes.iter().map(|mistake| format!("\nnote: {mistake}")).collect()
+fn notes(mistakes: &[String]) -> String {
+    mistakes.iter().map(|mistake| format!("\nnote: {mistake}")).collect()
 }
 
 /// The RON files in a folder and its subfolders, sorted by name.

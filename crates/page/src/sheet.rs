@@ -16,7 +16,7 @@ use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::{self, Likelihood, Options};
-use squall_judges::report::{ExtendedReport, Judgement, Lag, Report, RunVerdict, SlowPeriod, with_other};
+use squall_judges::report::{Judgement, Lag, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
 /// A run as the page takes it.
@@ -121,7 +121,7 @@ struct Head<'a> {
 
 impl Head<'_> {
     /// Gives the servers the names of the lab, and takes out what Squall can't know of a solution.
-    fn adapt_to_lab(&mut self, report: &ExtendedReport, opens_at: Option<u64>) {
+    fn adapt_to_lab(&mut self, report: &Report, opens_at: Option<u64>) {
         self.lab = Some(Solution { shows_log: !report.hidden.log, opens_at });
         for fault in &mut self.faults {
             fault.between = in_lab_terms(&fault.between);
@@ -225,13 +225,13 @@ struct Broken {
 impl Sheet {
     /// The run of this plan that the recorder has seen. It is made again for the chain to each broken rule,
     /// and for an excerpt if the recorder has overflowed.
-    pub fn new(plan: &Plan, report: &ExtendedReport, recorder: Recorder, additions: Additions) -> Self {
+    pub fn new(plan: &Plan, report: &Report, recorder: Recorder, additions: Additions) -> Self {
         Self::with_effort(plan, report, recorder, additions, Effort::Thorough)
     }
 
     pub(super) fn with_effort(
         plan: &Plan,
-        report: &ExtendedReport,
+        report: &Report,
         recorder: Recorder,
         Additions { lesson, unserved_group, likelihood }: Additions,
         effort: Effort,
@@ -333,12 +333,11 @@ fn reigns(report: &Report) -> Vec<Reign> {
 
 /// The report follows one leader of a split brain. The page shows both, so it leaves out of a time without a
 /// leader when the other led.
-fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
+fn outages(report: &Report) -> Vec<Span<'_>> {
     let mut rivals: Vec<_> = report.rivals.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
     rivals.sort_shared();
     let mut spans = Vec::new();
-    for blamed in report.outages_with_blame() {
-        let outage = blamed.period;
+    for outage in &report.outages {
         let (mut from, end) = (outage.from.nanos(), (outage.from + outage.length).nanos());
         let leader = outage.leader.map(|leader| leader.0);
         for (led_from, led_to) in rivals.iter().copied().filter(|_| leader.is_none()).chain([(end, end)]) {
@@ -348,7 +347,14 @@ fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
                 let whole =
                     report.client_outages.get(next).map(|whole| (whole.from.nanos(), whole.to.nanos()));
                 let whole = whole.filter(|(begins, _)| *begins < to);
-                spans.push(Span { from, to, leader, whole, why: Some(&outage.why), faults: blamed.faults() });
+                spans.push(Span {
+                    from,
+                    to,
+                    leader,
+                    whole,
+                    why: Some(&outage.why),
+                    faults: outage.blame.fault_names(),
+                });
             }
             from = from.max(led_to);
         }
@@ -358,7 +364,7 @@ fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
 
 fn slow_period(period: &SlowPeriod) -> Slow<'_> {
     let (from, to) = (period.from.nanos(), period.to.nanos());
-    Slow { from, to, failed: period.failed, why: &period.why, faults: period.faults() }
+    Slow { from, to, failed: period.failed, why: &period.why, faults: period.blame.fault_names() }
 }
 
 /// Those that began, in that order: their places are their numbers in the records.

@@ -1,7 +1,7 @@
 //! The figures of a whole run: what clients got, and what each fault and each defence did.
 
 use serde::Serialize;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use squall_judges::report::format::{counted, percent, short};
 
 /// Lines of text by their subject. The page leaves out a subject without lines.
@@ -13,7 +13,7 @@ pub(super) struct Totals {
 }
 
 impl Totals {
-    pub(super) fn new(report: &ExtendedReport) -> Self {
+    pub(super) fn new(report: &Report) -> Self {
         let mut totals = Self { clients: service_lines(report), ..Self::default() };
         for effect in report.effects.iter().filter(|effect| effect.took_effect) {
             let lines = if effect.action.is_some() { &mut totals.faults } else { &mut totals.defences };
@@ -23,7 +23,7 @@ impl Totals {
     }
 }
 
-fn service_lines(report: &ExtendedReport) -> Vec<String> {
+fn service_lines(report: &Report) -> Vec<String> {
     let clients = &report.clients;
     let (Some(done), Some(time)) = (clients.share_of_operations(), clients.share_of_time()) else {
         return Vec::new();

@@ -227,7 +227,6 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     // A run that hangs keeps its profile until the program ends.
     let mut hunt = campaign.hunt(Box::leak(Box::new(profile.clone())));
     hunt.has_coverage = header.coverage;
-    hunt.has_blame = false;
 
     // Measuring the timers of a child process can take seconds.
     if let Some(note) = files::unless_interrupted(|| hunt.note_on_timers()).flatten() {

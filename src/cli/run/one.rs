@@ -18,7 +18,7 @@ use crate::system::stopwatch::timed;
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
 use squall_fuzzer::runner::{Options, Progress, Run};
-use squall_judges::report::{Coverage, ExtendedReport, Host, Report, Timeline, with_other};
+use squall_judges::report::{Coverage, Host, Report, Timeline, with_other};
 use std::path::Path;
 
 /// Says that the budget has left a part of the page out.
@@ -64,8 +64,7 @@ pub(super) fn run(
     let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, &warn));
     let mut troubles = Vec::from_iter(printer.and_then(|printer| printer.end().err()));
 
-    let Reported { mut report, judges, trouble } = checked.report(run, scenario.name(), 0);
-    report.report.judge_alone();
+    let Reported { mut report, judges, trouble } = checked.report(run, scenario.name(), 0, true);
     report.capacity = scenario.capacity_under(&report);
     if arguments.check_determinism && trouble.is_none() && report.nondeterminism.is_none() {
         output.diagnose(&"determinism: the run was the same in a second process");
@@ -155,7 +154,7 @@ fn tell_ci(
 /// Prints the verdict of a text, or a whole document. `undone` says why a run that has passed leaves the
 /// command incomplete.
 fn print_rest(
-    report: &ExtendedReport,
+    report: &Report,
     host: &Host,
     undone: Option<&str>,
     arguments: &Arguments,
@@ -168,21 +167,19 @@ fn print_rest(
             output.print(format_args!("verdict: {verdict}\ndigest: {}\n", report.digest))
         }
         Form::Json => output.print_as(Form::Json, json::document_of_run(report, host)),
-        Form::Markdown => {
-            output.print(markdown::render_linked(report, &kind_name, &Links::default(), undone))
-        }
-        Form::Html => output.print(html::render_linked(report, &kind_name, &Links::default(), undone)),
+        Form::Markdown => output.print(markdown::render(report, &kind_name, &Links::default(), undone)),
+        Form::Html => output.print(html::render(report, &kind_name, &Links::default(), undone)),
     }
 }
 
 /// The report for a terminal, without its last lines.
-fn text_before_verdict(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> String {
+fn text_before_verdict(report: &Report, arguments: &Arguments, output: &Output) -> String {
     let (whole, end) = (as_text(report, arguments, output), text::render_end(report, &output.form()));
     whole.strip_suffix(&end).expect("it ends with the verdict").to_owned()
 }
 
 /// The report for a terminal. With --quiet, notes on a pass go to standard error.
-fn as_text(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> String {
+fn as_text(report: &Report, arguments: &Arguments, output: &Output) -> String {
     if arguments.quiet && !report.failed() {
         let form = output.form();
         let mut page = Page::new(&form);

@@ -195,7 +195,7 @@ fn real_runs(fields: &str) -> Vec<Trial> {
         r#"(format: 1, name: "x", duration: "4s", clients: (count: 2, arrival: OpenLoop(rate: 20.0)), {fields})"#
     );
     let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-    let trial = |seed| Trial::of(&squall_fuzzer::runner::extended_report(&Plan { seed, ..plan.clone() }));
+    let trial = |seed| Trial::of(&squall_fuzzer::runner::report(&Plan { seed, ..plan.clone() }));
     (0..1_000).map(trial).collect()
 }
 

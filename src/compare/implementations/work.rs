@@ -89,7 +89,7 @@ impl<'a> Work<'a> {
         let work = |piece: u64| {
             let Pairing { plan, lacking, .. } = &self.pairings[place(piece)];
             let seed = self.first_seed(plan) + piece / each % self.seeds();
-            lacking.is_empty().then(|| Trial::of(&runner::extended_report(&Plan { seed, ..plan.clone() })))
+            lacking.is_empty().then(|| Trial::of(&runner::report(&Plan { seed, ..plan.clone() })))
         };
 
         let mut trials = vec![Trials::default(); self.pairings.len()];

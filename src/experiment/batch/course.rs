@@ -2,7 +2,7 @@
 
 use squall_core::collections::SortedSet;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Bucket, ExtendedReport, FaultSpan, ServiceOverTime, ServiceStep};
+use squall_judges::report::{Bucket, FaultSpan, Report, ServiceOverTime, ServiceStep};
 
 /// A batch keeps the courses of this many runs. More would not show in a picture.
 pub(crate) const MOST_RUNS: usize = 200;
@@ -20,7 +20,7 @@ pub(crate) struct ServiceCourse {
 }
 
 impl ServiceCourse {
-    pub(crate) fn of(report: &ExtendedReport) -> Self {
+    pub(crate) fn of(report: &Report) -> Self {
         let service = match &report.timeline {
             // A plain report knows only when operations ended.
             Some(timeline) if report.over_time.steps.is_empty() => {

@@ -2,28 +2,28 @@
 
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
-use squall_judges::report::{ClientOutage, ExtendedReport, Outage, WithBlame};
+use squall_judges::report::{ClientOutage, Outage, Report};
 use std::cmp::Reverse;
 
 /// The time of an outage without a leader, or its time with one.
 pub(crate) struct OutagePart<'a> {
     pub(crate) length: Duration,
     /// The phase that took most of that time.
-    pub(crate) main: WithBlame<'a, Outage>,
+    pub(crate) main: &'a Outage,
 }
 
 /// The part of an outage without a leader, and the part with one. A part that has no phase is none.
-pub(crate) fn parts_of<'a>(outage: &ClientOutage, report: &'a ExtendedReport) -> [Option<OutagePart<'a>>; 2] {
+pub(crate) fn parts_of<'a>(outage: &ClientOutage, report: &'a Report) -> [Option<OutagePart<'a>>; 2] {
     let overlap =
         |phase: &Outage| (phase.from + phase.length).min(outage.to).since(phase.from.max(outage.from));
     let phases = |has_leader| {
-        report.phases_of(outage).filter(move |phase| phase.period.leader.is_some() == has_leader)
+        report.phases_of(outage).iter().filter(move |phase| phase.leader.is_some() == has_leader)
     };
 
-    let leaderless = phases(false).fold(Duration::ZERO, |sum, phase| sum + overlap(phase.period));
+    let leaderless = phases(false).fold(Duration::ZERO, |sum, phase| sum + overlap(phase));
     let led = outage.to.since(outage.from + leaderless);
     [(false, leaderless), (true, led)].map(|(has_leader, length)| {
-        let main = phases(has_leader).max_by_key(|phase| overlap(phase.period))?;
+        let main = phases(has_leader).max_by_key(|phase| overlap(phase))?;
         Some(OutagePart { length, main })
     })
 }
@@ -54,15 +54,15 @@ pub(crate) struct DowntimeCauses {
 }
 
 impl DowntimeCauses {
-    pub(crate) fn of_run(report: &ExtendedReport) -> Self {
+    pub(crate) fn of_run(report: &Report) -> Self {
         let mut all = Self { total: report.clients.downtime, causes: Vec::new() };
         let parts = report.client_outages.iter().flat_map(|outage| parts_of(outage, report)).flatten();
         for OutagePart { length, main } in parts {
-            let mut faults: Vec<String> = main.faults().into_iter().map(String::from).collect();
+            let mut faults: Vec<String> = main.blame.fault_names().into_iter().map(String::from).collect();
             faults.sort_shared();
 
-            let longest = Example { length, seed: report.seed, why: main.period.why.clone() };
-            let has_leader = main.period.leader.is_some();
+            let longest = Example { length, seed: report.seed, why: main.why.clone() };
+            let has_leader = main.leader.is_some();
             all.add_cause(&DowntimeCause { has_leader, faults, time: length, longest });
         }
         all

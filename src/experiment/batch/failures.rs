@@ -2,7 +2,7 @@
 
 use super::Figures;
 use squall_core::check::Verdict;
-use squall_judges::report::{DATA_SAFETY, ExtendedReport, Judgement, RunVerdict};
+use squall_judges::report::{DATA_SAFETY, Judgement, Report, RunVerdict};
 use std::cmp::Reverse;
 
 /// The ways in which runs failed, the most serious first.
@@ -19,7 +19,7 @@ pub(crate) struct FailureGroup {
 }
 
 impl FailureGroups {
-    pub(crate) fn add(&mut self, run: &Figures, report: Option<&ExtendedReport>) {
+    pub(crate) fn add(&mut self, run: &Figures, report: Option<&Report>) {
         let is_alike = |way: &&mut FailureGroup| {
             way.first.verdict == run.verdict
                 && (run.verdict != RunVerdict::Expectation || way.first.reason == run.reason)
@@ -35,7 +35,7 @@ impl FailureGroups {
 }
 
 /// How a run broke its first rule, or missed its first expectation.
-fn evidence(report: &ExtendedReport) -> Option<String> {
+fn evidence(report: &Report) -> Option<String> {
     match report.verdict {
         // The reason of such a run already has the whole message.
         RunVerdict::Safety if report.checks.iter().any(|check| check.name == DATA_SAFETY) => None,

@@ -11,8 +11,8 @@ use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::{
-    CatchUp, Cause, Effect, ElectionRecord, ExtendedReport, GroupService, LostWrites, Report, RunVerdict,
-    ServiceFigures, StandstillSums, TwoLeaders, Untested, Window,
+    CatchUp, Cause, Effect, ElectionRecord, GroupService, LostWrites, Report, RunVerdict, ServiceFigures,
+    StandstillSums, TwoLeaders, Untested, Window,
 };
 
 /// The figures of a run.
@@ -68,11 +68,6 @@ pub struct Figures {
 impl Figures {
     /// The figures of a run.
     pub fn of(report: &Report) -> Self {
-        Self::of_extended(&report.clone().into())
-    }
-
-    /// The figures of a run, with its lost writes, groups of clients and slow periods.
-    pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
         Self {
             scenario: report.scenario.clone(),
             seed: report.seed,

@@ -1,6 +1,6 @@
 //! The faults and defences that had no effect in any run of a scenario.
 
-use squall_judges::report::{Effect, ExtendedReport, RunVerdict};
+use squall_judges::report::{Effect, Report, RunVerdict};
 
 /// What was idle in every run; none before the first run.
 #[derive(Clone, Debug, Default)]
@@ -28,7 +28,7 @@ impl AlwaysIdle {
 }
 
 /// The idle faults and defences that are named beside the verdict.
-pub(crate) fn idle_effects(report: &ExtendedReport) -> Vec<Effect> {
+pub(crate) fn idle_effects(report: &Report) -> Vec<Effect> {
     // An idle defence says nothing about a run that broke a rule or ended early.
     let shows_defences = !report.cut && matches!(report.verdict, RunVerdict::Pass | RunVerdict::Expectation);
     let is_named = |effect: &&Effect| !effect.took_effect && (shows_defences || effect.action.is_some());

@@ -37,7 +37,7 @@ use series::{SUMMARISED, Series};
 use shares::{MetDespiteOutage, Standstills, Waived, greatest};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
-use squall_judges::report::{Cause, Effect, ExtendedReport, Interruption, PATIENCE, Report};
+use squall_judges::report::{Cause, Effect, Interruption, PATIENCE, Report};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -87,7 +87,7 @@ pub struct Batch {
     pub(crate) served_load: ServedLoad,
     pub(crate) failures: FailureGroups,
     pub(crate) failing: Vec<Figures>,
-    pub(crate) first: Option<Box<ExtendedReport>>,
+    pub(crate) first: Option<Box<Report>>,
     pub(crate) causes: BTreeMap<Cause, CauseSum>,
     /// The rest of the time without a leader: one was effective, but no quorum followed it.
     pub(crate) unfollowed: CauseSum,
@@ -122,14 +122,9 @@ impl Batch {
         }
     }
 
-    /// Adds a run. Keeps the report of the first one that failed.
-    pub fn add(&mut self, run: &Figures, report: Option<Report>) {
-        self.add_extended(run, report.map(Into::into));
-    }
-
-    /// [`add`](Self::add) for a report with lost writes and groups of clients. Returns whether the run
-    /// failed within the allowance.
-    pub(crate) fn add_extended(&mut self, run: &Figures, report: Option<ExtendedReport>) -> bool {
+    /// Adds a run, and keeps the report of the first one that failed. Returns whether the run failed within
+    /// the allowance.
+    pub fn add(&mut self, run: &Figures, report: Option<Report>) -> bool {
         let seed = run.seed;
         let has_passed = self.outcomes.total.passes();
         let is_allowed = self.outcomes.add(run.outcome());

@@ -42,7 +42,7 @@ mod deployment;
 mod means;
 mod timers;
 
-pub(crate) use crate::explain::remedy::propose::measures::{Measure, measures, other_options, other_timers};
+pub(crate) use crate::explain::remedy::propose::measures::{Measure, other_options, other_timers};
 pub(crate) use crate::explain::remedy::timers::calm_trials::{crash, horizon, quiet};
 pub(crate) use crate::explain::remedy::timers::setting::{Setting, one_way};
 pub(crate) use deployment::hindsight::Hindsight;

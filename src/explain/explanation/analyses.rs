@@ -9,7 +9,7 @@ use crate::experiment::Budget;
 use crate::render::page::{FAINT, Form, Page};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{Likelihood, Progress};
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
 /// The events for the elections that only JSON repeats. They come on top if none are left, so that JSON and
 /// text have the same proofs and remedies.
@@ -18,7 +18,7 @@ const EVENTS_FOR_SPANS: u64 = 875_000;
 /// What further runs have found out about a run.
 pub(crate) struct Explanation<'a> {
     plan: &'a Plan,
-    report: &'a ExtendedReport,
+    report: &'a Report,
     question: Question,
     evidence: Evidence,
     budget: Budget,
@@ -26,7 +26,7 @@ pub(crate) struct Explanation<'a> {
 
 impl<'a> Explanation<'a> {
     /// Repeats the run of this plan to find what led to its failures.
-    pub(crate) fn new(plan: &'a Plan, report: &'a ExtendedReport, question: Question) -> Self {
+    pub(crate) fn new(plan: &'a Plan, report: &'a Report, question: Question) -> Self {
         let _progress = Progress::of_wait("fetching the records behind the failure");
         let evidence = Evidence::new(plan, report, question);
         Self { plan, report, question, evidence, budget: Budget::for_run(plan, report) }
@@ -147,7 +147,7 @@ mod tests {
     use crate::experiment::Runner;
     use crate::explain::remedy::Rollout;
     use squall_core::time::Duration;
-    use squall_fuzzer::runner::extended_report;
+    use squall_fuzzer::runner::report;
 
     fn plan(raft: &str, faults: &str) -> Plan {
         let text = format!(
@@ -160,7 +160,7 @@ mod tests {
     #[test]
     fn a_proof_ends_without_a_result_if_its_runs_cost_more_than_the_explained_one_suggests() {
         let plan = plan("", r#"(at: "400ms", do: Crash(All))"#);
-        let report = extended_report(&plan);
+        let report = report(&plan);
         let periods = periods::all(&report);
         let stories = stories::all(&plan, &periods);
         let is_proved = |budget: &Budget| {
@@ -194,7 +194,7 @@ mod tests {
     fn elections_are_repeated_as_far_as_the_runs_go_and_the_longest_first() {
         let crashes = r#"(at: "2s", for: "100ms", do: Crash(Leader)), (at: "2400ms", do: Crash(All))"#;
         let plan = plan("", crashes);
-        let report = extended_report(&plan);
+        let report = report(&plan);
         let tried = |runs: u64| -> Vec<bool> {
             spans::explained(&plan, &report, None, runs).iter().map(|span| span.tried.is_some()).collect()
         };
@@ -204,7 +204,7 @@ mod tests {
 
     #[test]
     fn snapshots_cost_by_the_size_of_the_store() {
-        let cost = |plan: &Plan| Budget::for_run(plan, &extended_report(plan)).run;
+        let cost = |plan: &Plan| Budget::for_run(plan, &report(plan)).run;
         let mut plan = plan("snapshot_every: 1", "");
         let large = cost(&plan);
         plan.clients.as_mut().unwrap().keys = 1;

@@ -10,7 +10,7 @@ use crate::experiment::Budget;
 use crate::render::page::{Form, NO_KINDS, Page};
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;
-use squall_judges::report::{ExtendedReport, RunVerdict};
+use squall_judges::report::{Report, RunVerdict};
 use std::cmp::Reverse;
 
 /// The lines that failures and stories may take, at 80 columns. The rest of two screens is for what would
@@ -41,7 +41,7 @@ pub(crate) struct Question {
 /// What is said about a run.
 pub(super) struct Answer<'a> {
     pub(super) plan: &'a Plan,
-    pub(super) report: &'a ExtendedReport,
+    pub(super) report: &'a Report,
     pub(super) evidence: &'a Evidence,
     /// Whether the answer is only about the mistake that a random run has found. The outages and refusals
     /// that its many faults cause on the way would hide that mistake from a reader.
@@ -57,7 +57,7 @@ impl<'a> Answer<'a> {
     /// What the run itself shows: about all of it, or about the outage that the question names.
     pub(super) fn new(
         plan: &'a Plan,
-        report: &'a ExtendedReport,
+        report: &'a Report,
         evidence: &'a Evidence,
         question: Question,
     ) -> Self {

@@ -8,7 +8,7 @@ use crate::explain::scene::Inspection;
 use crate::explain::scene::harness;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::{self, BrokenRules, Decisive, IdleCandidate};
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
 /// The records behind the failures of a run.
 pub(super) struct Evidence {
@@ -24,7 +24,7 @@ pub(super) struct Evidence {
 }
 
 impl Evidence {
-    pub(super) fn new(plan: &Plan, report: &ExtendedReport, question: Question) -> Self {
+    pub(super) fn new(plan: &Plan, report: &Report, question: Question) -> Self {
         let mut broken = runner::broken_rules(plan, report);
         if let Some(time) = harness::mirror_fails_at(plan, report) {
             let later = broken.told.extract_if(.., |rule| rule.violation.time > time);

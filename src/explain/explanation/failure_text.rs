@@ -14,7 +14,7 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, short};
 use squall_judges::report::{
-    Expected, ExtendedReport, FaultSpan, Judgement, Order, OrderState, RunVerdict, Task, with_other,
+    Expected, FaultSpan, Judgement, Order, OrderState, Report, RunVerdict, Task, with_other,
 };
 
 /// Maximum number of membership changes and handovers that are explained, and of faults that are listed as
@@ -124,7 +124,7 @@ impl Page<'_> {
         let report = answer.report;
         if let Some(outage) = report.client_outages.iter().max_by_key(|outage| outage.length()) {
             let which = if report.clients.outages == 1 { "The" } else { "The longest" };
-            let numbers: Vec<usize> = report.phases_of(outage).map(|phase| phase.place + 1).collect();
+            let numbers: Vec<usize> = report.phases_of(outage).iter().map(|phase| phase.place + 1).collect();
             let time = words::lasting(outage.length(), outage.from);
             self.paragraph(
                 &format!("{which} outage of the clients took {time}, in {}.", words::phases(&numbers)),
@@ -275,7 +275,7 @@ fn clients_wait(plan: &Plan, behind: &[Period<'_>], length: Duration) -> Option<
 }
 
 /// Why a run has no verdict of pass or fail.
-fn reason(report: &ExtendedReport) -> String {
+fn reason(report: &Report) -> String {
     let reason = report.reason().unwrap_or_default();
     match report.expectations.iter().find(|expected| expected.verdict == Judgement::Vacuous) {
         Some(expected) if report.verdict == RunVerdict::Vacuous => {
@@ -286,7 +286,7 @@ fn reason(report: &ExtendedReport) -> String {
 }
 
 /// A sentence for a failure that no period explains.
-fn unexplained(report: &ExtendedReport, failed: &Failed<'_>, period: (Time, Time)) -> String {
+fn unexplained(report: &Report, failed: &Failed<'_>, period: (Time, Time)) -> String {
     let (own, awaited) = match failed.what {
         What::Order(order, _) => (order.fault, Some(awaited_members(order.task))),
         _ => (None, None),

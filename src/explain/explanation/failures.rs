@@ -8,7 +8,7 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Change;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{Expected, ExtendedReport, GroupService, Judgement, Order, OrderState, Task};
+use squall_judges::report::{Expected, GroupService, Judgement, Order, OrderState, Report, Task};
 use std::cmp::Reverse;
 
 /// Something that failed.
@@ -47,7 +47,7 @@ pub(super) enum Concern {
 }
 
 /// All that failed: the service of a group, expectations, then membership changes and handovers.
-pub(super) fn all<'a>(plan: &Plan, report: &'a ExtendedReport, periods: &[Period<'a>]) -> Vec<Failed<'a>> {
+pub(super) fn all<'a>(plan: &Plan, report: &'a Report, periods: &[Period<'a>]) -> Vec<Failed<'a>> {
     let mut all = Vec::new();
 
     if let Some(group) = report.worst_group().filter(|_| unserved_group(report).is_some()) {
@@ -55,9 +55,9 @@ pub(super) fn all<'a>(plan: &Plan, report: &'a ExtendedReport, periods: &[Period
         all.push(Failed::new(What::Group(group), wait, plan, periods));
     }
 
-    for (place, expected) in report.expectations.iter().enumerate() {
+    for expected in &report.expectations {
         if expected.verdict == Judgement::Failed {
-            let shortfall = report.shortfall(place).filter(|shortfall| !shortfall.is_absence);
+            let shortfall = expected.measured.shortfall.as_ref().filter(|shortfall| !shortfall.is_absence);
             let is_judged =
                 |period: &&Period<'a>| shortfall.is_some_and(|it| it.admits(period.from, period.to));
             let judged: Vec<Period<'a>> = periods.iter().filter(is_judged).copied().collect();
@@ -92,13 +92,13 @@ impl<'a> Failed<'a> {
 }
 
 /// When an order ended, or else the run.
-fn end_of(order: &Order, report: &ExtendedReport) -> Time {
+fn end_of(order: &Order, report: &Report) -> Time {
     if order.is_open() { Time::ZERO + report.simulated } else { order.since }
 }
 
 /// For each fault or storm whose orders failed, the one that took longest and the number of the others; the
 /// longest first. Last comes the first refusal, which stands for all.
-fn failed_orders<'a>(plan: &Plan, report: &'a ExtendedReport) -> Vec<(&'a Order, usize)> {
+fn failed_orders<'a>(plan: &Plan, report: &'a Report) -> Vec<(&'a Order, usize)> {
     let source =
         |order: &Order| order.fault.and_then(|place| report.faults.get(place)).map(|fault| fault.source);
     let length = |order: &Order| end_of(order, report).since(order.from);
@@ -196,7 +196,7 @@ mod tests {
     use super::*;
     use squall_core::plan::{Moment, Span};
     use squall_core::rng::{Rate, Stream, below};
-    use squall_fuzzer::runner::extended_report;
+    use squall_fuzzer::runner::report;
 
     /// Three crashes of the leader, and strict expectations about one drawn period.
     fn drawn(seed: u64) -> (Plan, Time, Time) {
@@ -247,7 +247,7 @@ mod tests {
         let mut blamed = 0;
         for seed in 0..100 {
             let (plan, from, to) = drawn(seed);
-            let report = extended_report(&plan);
+            let report = report(&plan);
             let periods = periods::all(&report);
             for failed in all(&plan, &report, &periods) {
                 let What::Expectation(expected) = failed.what else { continue };

@@ -14,7 +14,7 @@ use crate::render::page::{FAINT, ODD, Page};
 use crate::system::files::was_interrupted;
 use serde_json::{Value, json};
 use squall_core::plan::Plan;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 use std::collections::BTreeMap;
@@ -54,7 +54,7 @@ pub(crate) struct Help {
 /// number of trials was asked for and the budget is too small; `hint` then gets a line of help.
 pub(super) fn tried(
     plan: &Plan,
-    report: &ExtendedReport,
+    report: &Report,
     Question { trials: asked_seeds, threads, is_for_programs, .. }: Question,
     budget: &Budget,
     hint: &dyn Fn(&str),
@@ -124,7 +124,7 @@ fn move_to_front<T>(items: &mut [T], places: &[usize]) {
 /// those that help. Returns the evidence for each that stays, and the places of those to show.
 fn keep_proved(
     ranking: &mut Ranking,
-    report: &ExtendedReport,
+    report: &Report,
     is_chosen_early: bool,
     track: &dyn Track,
 ) -> (Vec<Evidence>, Vec<usize>) {
@@ -194,7 +194,7 @@ fn missing_feature(plan: &Plan, runner: &Runner) -> Option<Assessment> {
 }
 
 /// The places of the measures that a reader gets to see. Of several that are alike, only the best is shown.
-fn shown(helps: &[(Remedy, Trials)], report: &ExtendedReport) -> Vec<usize> {
+fn shown(helps: &[(Remedy, Trials)], report: &Report) -> Vec<usize> {
     // The first fault may have set off the others. And a last resort may be all that really ends the trouble.
     let aimed_at = |fault| helps.iter().position(|(remedy, _)| remedy.is_aimed_at(fault));
     let at_first_fault = report.faults.iter().filter_map(|fault| fault.from_ns.zip(aimed_at(fault))).min();

@@ -27,7 +27,7 @@ pub(crate) fn measured(plan: &Plan, report: &Report) -> Option<Likelihood> {
 /// The same with what is left of the budget of an answer, of which it is the last part.
 pub(super) fn within(plan: &Plan, report: &Report, budget: &Budget) -> Option<Likelihood> {
     let _progress = Progress::of_wait("finding when the failure was decided");
-    Likelihood::of(plan, report, budget.left() / budget.run)
+    Likelihood::of(plan, &report.assessment(), budget.left() / budget.run)
 }
 
 /// Whether a run has a curve, given enough runs.

@@ -11,7 +11,7 @@ use anstyle::Style;
 use squall_core::time::Duration;
 use squall_fuzzer::runner::{self, Tried};
 use squall_judges::report::format::{count, moment, short};
-use squall_judges::report::{Answer as Reply, Blame, Candidacy, Cause, Election, ExtendedReport, FaultSpan};
+use squall_judges::report::{Answer as Reply, Blame, Candidacy, Cause, Election, FaultSpan, Report};
 
 /// Maximum number of faults that are listed as blamed, and as also active.
 const FAULTS: usize = 6;
@@ -27,7 +27,7 @@ impl Page<'_> {
         let from = moment(outage.from);
         let why = match corrected_why(report, story, proofs) {
             Some(why) => format!("Why: {why}."),
-            None => format!("Why: {}{}.", outage.why, blamed_faults(&report.outage_faults(period.place))),
+            None => format!("Why: {}{}.", outage.why, blamed_faults(&outage.blame.fault_names())),
         };
 
         match (period.election, outage.leader) {
@@ -84,7 +84,7 @@ impl Page<'_> {
     }
 
     /// The faults that are blamed for a period, then the others that were active in it.
-    fn active_faults(&mut self, report: &ExtendedReport, period: &Period<'_>) {
+    fn active_faults(&mut self, report: &Report, period: &Period<'_>) {
         let is_there =
             |fault: &FaultSpan| is_active(fault, (period.from, period.to)) || took_a_vote(fault, period);
         let is_blamed = |fault: &&FaultSpan| {

@@ -3,7 +3,7 @@
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Blame, Election, ExtendedReport, Suspect};
+use squall_judges::report::{Blame, Election, Report, Suspect};
 
 /// The kinds of periods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,17 +49,17 @@ impl Period<'_> {
 }
 
 /// The outages of a run, then its slow periods, then its lags; each kind in the order of the report.
-pub(super) fn all(report: &ExtendedReport) -> Vec<Period<'_>> {
+pub(super) fn all(report: &Report) -> Vec<Period<'_>> {
     // The report has an election for each outage without a leader, in the same order.
     let mut elections = report.elections.iter();
-    let outages = report.outages_with_blame().map(|outage| Period {
+    let outages = report.outages.iter().map(|outage| Period {
         kind: Kind::Outage,
         place: outage.place,
-        from: outage.period.from,
-        to: outage.period.from + outage.period.length,
-        why: Some(&outage.period.why),
-        blame: outage.expect_blame(),
-        election: if outage.period.leader.is_none() { elections.next() } else { None },
+        from: outage.from,
+        to: outage.from + outage.length,
+        why: Some(&outage.why),
+        blame: &outage.blame,
+        election: if outage.leader.is_none() { elections.next() } else { None },
     });
 
     let slow = report.slow_periods.iter().enumerate().map(|(place, slow)| Period {
@@ -72,13 +72,13 @@ pub(super) fn all(report: &ExtendedReport) -> Vec<Period<'_>> {
         election: None,
     });
 
-    let lags = report.lags_with_blame().map(|lag| Period {
-        kind: Kind::Lag(lag.period.node),
-        place: lag.place,
-        from: lag.period.from,
-        to: lag.period.to.unwrap_or(Time::ZERO + report.simulated),
-        why: lag.period.why.as_deref(),
-        blame: lag.expect_blame(),
+    let lags = report.lags.iter().enumerate().map(|(place, lag)| Period {
+        kind: Kind::Lag(lag.node),
+        place,
+        from: lag.from,
+        to: lag.to.unwrap_or(Time::ZERO + report.simulated),
+        why: lag.why.as_deref(),
+        blame: &lag.blame,
         election: None,
     });
 

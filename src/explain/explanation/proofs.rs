@@ -243,7 +243,7 @@ impl<'a> Inquiry<'a> {
         clients.retry_after = None;
         clients.backoff.attempts = Some(NonZeroU32::MIN);
         share.budget.spend(share.cost(1, end_of_run));
-        let rerun = runner::extended_report(&without_retries);
+        let rerun = runner::report(&without_retries);
 
         // Only trouble that is at least as bad counts: service may well be slow while a queue drains.
         let mut remains = Duration::ZERO;

@@ -124,7 +124,8 @@ impl Recurrence {
         let symptom = |seed| {
             let (plan, mut campaigns) = (Plan { seed, ..plan.clone() }, Campaigns::default());
             let run = Run::new(&plan).observed_by(&mut campaigns).without_digest();
-            Symptom::of(&run.judge_with(Judges::new(&plan).without_causes()).report(), campaigns, end)
+            let run = run.judge_with(Judges::new(&plan).without_causes());
+            Symptom::of(&Report::new(&plan, &run.judges, &run.outcome), campaigns, end)
         };
         let count_symptoms =
             |runs: &[Symptom]| runs.iter().filter(|run| real.is_in(**run, timeout)).count() as u64;

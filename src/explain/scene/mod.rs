@@ -37,7 +37,7 @@ use squall_core::plan::{Event, Expectation, NodeState, Plan};
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{self, BrokenRule, BrokenRules, Decisive};
-use squall_judges::report::{ExtendedReport, Judgement, Order, OrderState, Task};
+use squall_judges::report::{Judgement, Order, OrderState, Report, Task};
 use steps::{Selection, Topic};
 
 /// Maximum number of nodes in a scene.
@@ -100,7 +100,7 @@ impl Inspection {
     /// record that shows the mistake of each.
     pub(crate) fn new(
         plan: &Plan,
-        report: &ExtendedReport,
+        report: &Report,
         broken: &BrokenRules,
         decisive: &[Option<Decisive>],
     ) -> Self {
@@ -151,17 +151,14 @@ struct Failure {
     period: (Time, Time),
 }
 
-fn first_failure(report: &ExtendedReport) -> Option<Failure> {
-    let place = report.expectations.iter().position(|expected| expected.verdict == Judgement::Failed)?;
-    Some(Failure {
-        expectation: report.expectations[place].expectation,
-        period: report.shortfall(place)?.period,
-    })
+fn first_failure(report: &Report) -> Option<Failure> {
+    let first = report.expectations.iter().find(|expected| expected.verdict == Judgement::Failed)?;
+    Some(Failure { expectation: first.expectation, period: first.measured.shortfall.as_ref()?.period })
 }
 
 /// The change or transfer that a failed expectation is about. `period` is the time that shows the failure.
 pub(crate) fn order_behind(
-    report: &ExtendedReport,
+    report: &Report,
     expectation: Expectation,
     period: (Time, Time),
 ) -> Option<&Order> {
@@ -193,7 +190,7 @@ pub(crate) fn order_behind(
 }
 
 /// The last change that concerns a node whose vote is not as expected. Later changes may have gone well.
-fn change_of_wrong_voter<'r>(plan: &Plan, report: &'r ExtendedReport, failure: Failure) -> Option<&'r Order> {
+fn change_of_wrong_voter<'r>(plan: &Plan, report: &'r Report, failure: Failure) -> Option<&'r Order> {
     let Expectation::Members { voters, .. } = failure.expectation else { return None };
     let cluster = stuck::cluster_after(plan, Time::ZERO, Time::ZERO + report.simulated);
     let leader = cluster.leader()?;
@@ -225,12 +222,7 @@ impl Scene {
     }
 
     /// The nodes at the wrong step behind a violation, or else at the violation, and their steps up to there.
-    fn of_rule(
-        plan: &Plan,
-        report: &ExtendedReport,
-        broken: &BrokenRule,
-        decisive: Option<&Decisive>,
-    ) -> Self {
+    fn of_rule(plan: &Plan, report: &Report, broken: &BrokenRule, decisive: Option<&Decisive>) -> Self {
         let violation = &broken.violation;
         let decisive = decisive.filter(|decisive| decisive.linked);
         let pinned: Vec<RecordId> =
@@ -261,7 +253,7 @@ impl Scene {
     }
 
     /// The scene of an expectation that asks for more than progress; `None` for the others.
-    fn of_duty(plan: &Plan, report: &ExtendedReport, failure: Failure) -> Option<Self> {
+    fn of_duty(plan: &Plan, report: &Report, failure: Failure) -> Option<Self> {
         // Random runs demand only what the software owes. An undisturbed transfer is owed in any scenario.
         if plan.found.is_none() && !matches!(failure.expectation, Expectation::NoFailedTransfer { .. }) {
             return None;
@@ -327,7 +319,7 @@ impl Scene {
     }
 
     /// The scene of a change or a transfer that had to succeed by a `deadline`.
-    fn of_order(plan: &Plan, report: &ExtendedReport, order: &Order, deadline: Time) -> Option<Self> {
+    fn of_order(plan: &Plan, report: &Report, order: &Order, deadline: Time) -> Option<Self> {
         // The next step of a scenario may crash the nodes that the change should have made needless.
         let starts = report.faults.iter().filter_map(|fault| fault.from_ns).map(Time::from_nanos);
         let next_fault = starts.filter(|start| *start > order.from).min();

@@ -12,7 +12,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::Body;
 use squall_fuzzer::runner;
 use squall_judges::report::format::{count, moment};
-use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
+use squall_judges::report::{Judgement, Report, RunVerdict};
 use std::cmp::Reverse;
 
 /// Messages count from this many of the longest election timeouts before the end of the run.
@@ -61,7 +61,7 @@ impl Stuck {
 
     /// The nodes of a Go package in the middle of a long outage of a failed run. A fault may be blamed for
     /// it, although the Raft only waits for a node that it does not need.
-    pub(super) fn in_long_outage(plan: &Plan, report: &ExtendedReport) -> Option<Self> {
+    pub(super) fn in_long_outage(plan: &Plan, report: &Report) -> Option<Self> {
         let longest = report.outages.iter().max_by_key(|outage| outage.length)?;
         let is_long = longest.length > plan.cluster.raft.election_timeout.1.saturating_mul(LONG_TIMEOUTS);
         if !is_long || report.verdict == RunVerdict::Pass || !harness::is_used_by(plan) {
@@ -74,7 +74,7 @@ impl Stuck {
 }
 
 /// The end of a run that is stuck although no fault explains that; `None` for other runs.
-pub(super) fn cluster_at_end<'p>(plan: &'p Plan, report: &ExtendedReport) -> Option<Cluster<'p>> {
+pub(super) fn cluster_at_end<'p>(plan: &'p Plan, report: &Report) -> Option<Cluster<'p>> {
     let since = stuck_since(plan, report).filter(|_| report.panicked.is_none())?;
     Some(cluster_after(plan, since, Time::ZERO + report.simulated))
 }
@@ -93,24 +93,24 @@ pub(super) fn cluster_after(plan: &Plan, since: Time, end: Time) -> Cluster<'_> 
 }
 
 /// The time from which the software failed to go on until the end of the run, if it did.
-fn stuck_since(plan: &Plan, report: &ExtendedReport) -> Option<Time> {
+fn stuck_since(plan: &Plan, report: &Report) -> Option<Time> {
     if report.livelock.is_some() {
         return Some(Time::ZERO);
     }
 
     let end = Time::ZERO + report.simulated;
-    if let Some(last) = report.outages_with_blame().next_back()
-        && last.blame.is_some_and(|blame| blame.has_waited)
-        && last.period.from + last.period.length >= end
+    if let Some(last) = report.outages.last()
+        && last.blame.has_waited
+        && last.from + last.length >= end
     {
-        return Some(last.period.from);
+        return Some(last.from);
     }
 
     // Once a run has settled, no fault excuses a failure that lasts.
     let settled = plan.settle?.from;
-    for (place, expected) in report.expectations.iter().enumerate() {
+    for expected in &report.expectations {
         let lasts = matches!(expected.expectation, Expectation::Members { .. })
-            || report.shortfall(place).is_some_and(|shortfall| shortfall.is_lasting);
+            || expected.measured.shortfall.as_ref().is_some_and(|shortfall| shortfall.is_lasting);
         if expected.verdict == Judgement::Failed && lasts {
             return Some(settled);
         }

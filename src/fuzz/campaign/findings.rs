@@ -15,7 +15,7 @@ use squall_core::plan::{Found, Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
 use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
-use squall_judges::report::{ExtendedReport, Host, Report, option_for, program_for, shell_word};
+use squall_judges::report::{Host, Report, option_for, program_for, shell_word};
 use squall_language::{adapters, scenario};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -28,7 +28,7 @@ pub(crate) struct Findings<'a> {
     campaign: &'a Campaign,
     plans: Plans,
     /// The report of the first finding that was written, so that printing it takes no further run.
-    first_report: Option<ExtendedReport>,
+    first_report: Option<Report>,
     /// The scenarios that were written.
     files: BTreeMap<Signature, String>,
 }
@@ -83,7 +83,7 @@ impl<'a> Findings<'a> {
 
         let first = campaign.groups.values().next().and_then(|group| self.plans.get_key_value(&group.seed));
         let report = first.and_then(|(_, plan)| {
-            self.first_report.clone().or_else(|| unless_interrupted(|| runner::extended_report(plan)))
+            self.first_report.clone().or_else(|| unless_interrupted(|| runner::report(plan)))
         });
 
         // Whoever asks for coverage wants its tables.
@@ -103,7 +103,7 @@ impl<'a> Findings<'a> {
     }
 
     /// The result on one screen. The evidence in the `first` finding is the first thing to give way.
-    fn screen(&self, form: &Form<'_>, first: Option<&ExtendedReport>) -> String {
+    fn screen(&self, form: &Form<'_>, first: Option<&Report>) -> String {
         let last_lines = self.campaign.conclusion(&form.of_screen(), !self.campaign.groups.is_empty());
         let seed = self.campaign.groups.values().next().map(|group| group.seed);
         let text = Page::screen(form, &last_lines, |page, most| {
@@ -211,12 +211,12 @@ impl<'a> Findings<'a> {
         name_after_profile(&mut plan, &self.campaign.profile, self.campaign.strategy, group.seed);
         let (mut report, recorder) = run_page::recorded(&plan);
         self.first_report.get_or_insert_with(|| report.clone());
-        report.report.file = Some(file.to_owned());
+        report.file = Some(file.to_owned());
 
         let version = self.campaign.implementation.version();
         plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
         [
-            scenario_text(&plan, self.campaign, signature, group, Some(&report.report)),
+            scenario_text(&plan, self.campaign, signature, group, Some(&report)),
             sealed_report("txt", text::full(&report, None, &FILED)),
             json::document_of_run(&report, &Host::default()) + "\n",
             run_page::of_run(&plan, &report, recorder),
@@ -299,7 +299,7 @@ fn base_name(campaign: &Campaign, signature: &Signature) -> String {
 
 /// Whether a plan gives the smallest run of a group, and fails in the same way.
 fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
-    let report = runner::report(plan);
+    let report = runner::Run::new(plan).judge().assess();
     report.digest.value() == group.digest
         && Failure::of(&report).is_some_and(|failure| failure.signature == signature.in_present_form())
 }

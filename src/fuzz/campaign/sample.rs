@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{Drawn, Failure};
-use squall_judges::report::{Point, Report, RunVerdict};
+use squall_judges::report::{Assessment, Point, RunVerdict};
 use squall_language::adapters::Unexpressed;
 use std::collections::BTreeSet;
 
@@ -46,9 +46,9 @@ pub struct Sample {
 
 impl Sample {
     /// Takes it from a plan and its report.
-    pub fn of(plan: &Plan, report: &Report) -> Self {
+    pub fn of(plan: &Plan, report: &Assessment) -> Self {
         Self {
-            seed: report.seed,
+            seed: plan.seed,
             verdict: report.verdict,
             digest: report.digest.value(),
             failure: Failure::of(report),

@@ -75,7 +75,7 @@ impl Regression {
 
     /// Takes it from a plan and its report.
     pub fn of(file: String, plan: &Plan, report: &Report) -> Self {
-        let failure = Failure::of(report);
+        let failure = Failure::of(&report.assessment());
         let other = plan.found.as_ref().is_some_and(|found| found.digest != report.digest.value());
         Self { file, figures: Figures::of(report), stale: other && !report.failed(), failure }
     }

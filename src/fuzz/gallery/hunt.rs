@@ -1,10 +1,10 @@
 //! Measures how soon random runs find a bug.
 
-use super::report;
 use squall_core::plan::Profile;
 use squall_core::replica::Bug;
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{Failure, Signature, draw};
+use squall_fuzzer::runner::Run;
 
 /// The result of a hunt.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub fn hunt(profile: &Profile, bug: Bug, start: u64, within: u64) -> Found {
     for number in 0..within {
         let mut plan = draw(profile, start + number);
         plan.cluster.raft.bug = Some(bug);
-        let report = report(&plan);
+        let report = Run::new(&plan).judge().assess();
         if let Some(Failure { signature, at, .. }) = Failure::of(&report) {
             let simulated = simulated.saturating_add(Duration::from_nanos(at.nanos()));
             return Found { start, seeds: number + 1, simulated, by: Some(signature) };

@@ -26,8 +26,8 @@ use squall_core::plan::{Event, Expectation, Plan};
 use squall_core::property::Property;
 use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::report;
-use squall_judges::report::{Judgement, Report};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::{Assessment, Judgement};
 use squall_language::scenario::{Errors, read};
 
 /// The result of a bug's script.
@@ -96,9 +96,9 @@ impl Exhibit {
     /// As of [`Exhibit::plan`].
     pub fn show(&self) -> Result<Shown, Errors> {
         let mut plan = self.plan()?;
-        let with = report(&plan);
+        let with = Run::new(&plan).judge().assess();
         plan.cluster.raft.bug = None;
-        let without = report(&plan);
+        let without = Run::new(&plan).judge().assess();
         let at = self.breaks.broken(&with);
         let violated = |check: &&Check| matches!(check.verdict, check::Verdict::Violated(_));
         let mut by: Vec<&'static str> = with.checks.iter().filter(violated).map(|check| check.name).collect();
@@ -123,7 +123,7 @@ impl Breaks {
     }
 
     /// When a run broke it, if it did. How long progress or a leader has to be missing is up to the scenario.
-    fn broken(self, report: &Report) -> Option<Time> {
+    fn broken(self, report: &Assessment) -> Option<Time> {
         let end = Time::ZERO + report.simulated;
         let missed = |is_it: fn(&Expectation) -> bool| {
             let held = report
@@ -144,7 +144,7 @@ impl Breaks {
 }
 
 /// When a run first broke this rule, if it did.
-fn violated(report: &Report, property: Property) -> Option<Time> {
+fn violated(report: &Assessment, property: Property) -> Option<Time> {
     match &report.checks.iter().find(|check| check.name == property.name())?.verdict {
         check::Verdict::Violated(violation) => Some(violation.time),
         _ => None,

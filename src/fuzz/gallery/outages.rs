@@ -57,17 +57,16 @@ impl Situation {
 
     /// Runs the situation with this seed and checks the explanation.
     pub fn tell(&self, seed: u64) -> Told {
-        let report = squall_fuzzer::runner::extended_report(&Plan { seed, ..self.plan.clone() });
+        let report = squall_fuzzer::runner::report(&Plan { seed, ..self.plan.clone() });
         // Every run begins without a leader. That counts only if a fault is active then.
         let is_about_start = report.faults.iter().any(|it| it.from_ns == Some(0));
-        let outages =
-            report.outages_with_blame().filter(|outage| is_about_start || outage.period.from > Time::ZERO);
-        let longest = outages.max_by_key(|outage| outage.period.length);
+        let outages = report.outages.iter().filter(|outage| is_about_start || outage.from > Time::ZERO);
+        let longest = outages.max_by_key(|outage| outage.length);
         let is_right = longest.as_ref().is_some_and(|outage| {
-            let blamed = outage.faults();
+            let blamed = outage.blame.fault_names();
             blamed.len() == self.faults.len() && self.faults.iter().all(|fault| blamed.contains(fault))
         });
-        let outage = longest.map(|outage| outage.period.clone());
+        let outage = longest.cloned();
         Told { outage, is_right }
     }
 }

@@ -28,7 +28,7 @@ impl Shown<'_> {
     fn first_wrong(&self, seeds: &Range<u64>) -> Option<String> {
         let (place, told) = self.told.iter().enumerate().find(|(_, told)| !told.is_right)?;
         let otherwise = told.outage.as_ref().map_or("there was no outage".into(), |outage| {
-            let fault = outage.fault.as_deref().unwrap_or("none");
+            let fault = outage.blame.main_fault().unwrap_or("none");
             format!("{}: {} ({fault})", moment(outage.from), outage.why)
         });
         Some(format!("{}, seed {}: {otherwise}.", self.situation.name, seeds.start + place as u64))

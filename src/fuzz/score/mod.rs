@@ -9,7 +9,7 @@ pub(crate) use overlaps::overlapping_faults;
 use squall_core::collections::SortedSet;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::{Harm, Proof, Proven, Prover};
-use squall_judges::report::{FaultSpan, Outage, Report, RunVerdict, Suspect, WithBlame};
+use squall_judges::report::{FaultSpan, Outage, Report, RunVerdict, Suspect};
 
 /// One outage, and what the runs without each fault say about its blame.
 #[derive(Clone, Debug)]
@@ -44,27 +44,25 @@ const OUTAGES: usize = 8;
 
 /// Scores the outages of a run during which at least `overlap` faults or storms were active.
 pub(crate) fn score(plan: &Plan, overlap: usize) -> Vec<Scored> {
-    let report = squall_fuzzer::runner::extended_report(plan);
+    let report = squall_fuzzer::runner::report(plan);
     if matches!(report.verdict, RunVerdict::Livelock) || report.panicked.is_some() {
         return Vec::new();
     }
 
-    let all: Vec<_> =
-        report.outages_with_blame().filter(|outage| active(&report, outage.period) >= overlap).collect();
-    let chosen: Vec<_> = all.iter().step_by(all.len().div_ceil(OUTAGES).max(1)).collect();
+    let all: Vec<_> = report.outages.iter().filter(|outage| active(&report, outage) >= overlap).collect();
+    let chosen: Vec<_> = all.iter().copied().step_by(all.len().div_ceil(OUTAGES).max(1)).collect();
     let Some(last) = chosen.last() else { return Vec::new() };
 
-    let mut prover = Prover::new(plan, &report, last.period.from + last.period.length);
-    let score = |with_blame: &WithBlame<'_, Outage>| {
-        let outage = with_blame.period;
+    let mut prover = Prover::new(plan, &report, last.from + last.length);
+    let score = |outage: &Outage| {
         let harm = Harm::outage(outage.from, outage.from + outage.length);
-        let blamed: Vec<Suspect> = with_blame.expect_blame().faults().cloned().collect();
+        let blamed: Vec<Suspect> = outage.blame.faults().cloned().collect();
         let suspects = prover.suspects(harm, &blamed);
         let needed =
             suspects.iter().filter_map(|it| prover.needed(harm, it)).map(|it| it.suspect.name).collect();
         let is_long = outage.length >= plan.cluster.raft.election_timeout.1.saturating_mul(2);
         Scored {
-            number: with_blame.place + 1,
+            number: outage.place + 1,
             is_long,
             outage: outage.clone(),
             blamed: prover.prove(harm, &blamed),

@@ -16,7 +16,7 @@ use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{Cause, ExtendedReport, arguments_for, option_for, program_for, with_other};
+use squall_judges::report::{Cause, Report, arguments_for, option_for, program_for, with_other};
 use std::ops::Range;
 
 /// The parts of the summary.
@@ -49,7 +49,7 @@ impl Batch {
         &self,
         form: &Form<'_>,
         brief: bool,
-        report: fn(&ExtendedReport, &Form<'_>) -> String,
+        report: fn(&Report, &Form<'_>) -> String,
     ) -> String {
         let mut page = Page::new(form);
         let has_no_failure = self.outcomes.total.passes() || self.outcomes.lacking.is_some();

@@ -8,8 +8,8 @@ use crate::render::over_time;
 use crate::render::times::short_ns;
 use maud::{Markup, PreEscaped, html};
 use squall_core::statistics::median;
+use squall_judges::report::Report;
 use squall_judges::report::format::{count, counted, short};
-use squall_judges::report::{ExtendedReport, Report};
 
 /// A distribution needs this many periods.
 const LEAST: usize = 2;
@@ -157,7 +157,7 @@ pub(super) fn tidy(share: f64) -> String {
 }
 
 /// Client operations over time, and their latency.
-pub(super) fn service(report: &ExtendedReport) -> Markup {
+pub(super) fn service(report: &Report) -> Markup {
     let load = Load::of_run(report);
     let sides = [("", &load)];
     let Some(chart) = load_chart(&sides) else { return html! {} };

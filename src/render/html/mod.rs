@@ -17,7 +17,7 @@ use super::batch::NotRun;
 use super::links::{Links, PAGE_LINK};
 use super::page::Block;
 use super::text;
-use crate::render::{verdict_words, without_further_facts};
+use crate::render::verdict_words;
 pub use batch::{picture as picture_batch, render as render_batch};
 pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
@@ -27,7 +27,7 @@ pub(crate) use outages::{Service, outage_chart};
 pub(crate) use plot::{Line, Plot, Point};
 pub(crate) use scatter::{Dot, Look, scatter};
 use squall_core::plan::Implementation;
-use squall_judges::report::{ExtendedReport, Report, RunVerdict, with_other};
+use squall_judges::report::{Report, RunVerdict, with_other};
 pub(crate) use tables::{blocks, code, headed, table};
 
 /// The style sheet of pages.
@@ -36,13 +36,10 @@ const STYLE: &str = include_str!("page.css");
 const PICTURE_STYLE: &str = include_str!("picture.css");
 
 /// The report as a self-contained page. `kind` names kinds of message.
-pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(&without_further_facts(report), kind, &Links::default(), None)
-}
-
-/// The same with links to the files beside it. `undone` is as for [`verdict_words`].
-pub(crate) fn render_linked(
-    report: &ExtendedReport,
+///
+/// It has links to the files beside it. `undone` is as for [`verdict_words`].
+pub(crate) fn render(
+    report: &Report,
     kind: &dyn Fn(u8) -> String,
     links: &Links,
     undone: Option<&str>,

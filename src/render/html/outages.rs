@@ -11,7 +11,7 @@ use crate::render::load::Load;
 use crate::render::times::short_ns;
 use maud::html;
 use squall_core::time::Time;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
 /// Height of a lane, and of the bars in it.
 const LANE: f64 = 20.0;
@@ -75,7 +75,7 @@ fn draw(frame: Frame, runs: &[(&str, &Service)], with_latency: bool) -> Drawing 
 }
 
 impl Service {
-    pub(crate) fn of_run(report: &ExtendedReport) -> Self {
+    pub(crate) fn of_run(report: &Report) -> Self {
         let end = Time::ZERO + report.simulated;
         let period = |(from, to): (Time, Time)| (from.nanos(), to.nanos());
         let faults: Vec<Period> =

@@ -184,7 +184,7 @@ fn the_table_of_faults_fits_a_narrow_terminal() {
     let (change, step) = (MembersChange::Replace { old: NodeId(1), new: NodeId(9) }, ChangeStep::Done);
     s.ms(333).record(NodeId(1), Body::Change { change, step });
     let judges = s.play(Judges::new(&plan));
-    let report = Report::new(&plan, &judges, Outcome { end: at(1000), ..Outcome::default() });
+    let report = Report::new(&plan, &judges, &Outcome { end: at(1000), ..Outcome::default() });
     let text = shown(&report, 80, false);
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
     let wide = shown(&report, 120, false);

@@ -2,6 +2,7 @@
 
 use super::super::{figures, html, markdown};
 use super::*;
+use crate::render::links::Links;
 use squall_judges::report::{Timeline, Timelines};
 
 fn name(kind: u8) -> String {
@@ -10,7 +11,9 @@ fn name(kind: u8) -> String {
 
 fn drawn(s: &Script, end: Time) -> Report {
     let timeline = Some(s.play(Timeline::new(&plan(3))).all(end));
-    Report { timeline, ..report(s, 3, end) }
+    let mut report = report(s, 3, end);
+    report.timeline = timeline;
+    report
 }
 
 /// Elements that are opened and never closed by themselves.
@@ -89,7 +92,7 @@ fn operations_are_counted_once_whenever_they_end() {
 fn pages_are_well_formed_and_fetch_nothing() {
     for s in [leader_lost(), two_leaders(), Script::of(3)] {
         for report in [drawn(&s, at(2000)), report(&s, 3, at(2000))] {
-            let page = html::render(&report, &name);
+            let page = html::render(&report, &name, &Links::default(), None);
             is_well_formed(&page);
             let picture = html::picture(&report);
             assert_eq!(picture.is_some(), report.timeline.is_some());
@@ -106,12 +109,12 @@ fn names_mean_nothing_to_the_forms() {
     (report.scenario, report.about, report.file) = (evil.into(), evil.into(), Some(evil.into()));
     let source = FaultSource::Fault(0);
     report.faults = much_hit(evil, source, 1);
-    let page = html::render(&report, &name);
+    let page = html::render(&report, &name, &Links::default(), None);
     is_well_formed(&page);
     is_well_formed(&html::picture(&report).expect("drawn"));
     assert!(!page.contains("<b>&"), "escaped");
     assert!(page.contains("&lt;b&gt;&amp;&quot;"), "and shown");
-    let text = markdown::render(&report, &name);
+    let text = markdown::render(&report, &name, &Links::default(), None);
     assert!(text.starts_with("# \\<b>\\&\"'|\\`x \\</title>\n"), "{text}");
     let row = text.lines().find(|line| line.contains("crash")).expect("a row");
     assert_eq!(row.replace("\\|", "").matches('|').count(), 6, "{row}");
@@ -156,8 +159,10 @@ fn a_flood_of_events_makes_a_page_of_bounded_size_that_says_what_it_leaves_out()
     let simulated = ms(10_000);
     let elections: Vec<Election> = (0..20_000).map(later).collect();
     let faults = much_hit("flood", FaultSource::Fault(0), 20_000);
-    let report = Report { timeline, elections, faults, simulated, ..small };
-    let page = html::render(&report, &name);
+    let mut report = small;
+    (report.timeline, report.elections, report.faults, report.simulated) =
+        (timeline, elections, faults, simulated);
+    let page = html::render(&report, &name, &Links::default(), None);
     is_well_formed(&page);
     assert!(page.len() < 900_000, "{} bytes", page.len());
     for left_out in ["short role changes", "short periods", "short faults"] {
@@ -172,7 +177,10 @@ fn a_flood_of_events_makes_a_page_of_bounded_size_that_says_what_it_leaves_out()
 #[test]
 fn all_forms_show_the_same_figures() {
     let report = drawn(&leader_lost(), at(2000));
-    let (page, markdown) = (html::render(&report, &name), markdown::render(&report, &name));
+    let (page, markdown) = (
+        html::render(&report, &name, &Links::default(), None),
+        markdown::render(&report, &name, &Links::default(), None),
+    );
     let plain = shown(&report, 160, false);
     for figure in figures::table(&report.clone().into(), usize::MAX).rows {
         let (name, value) = (&figure[0], &figure[1]);

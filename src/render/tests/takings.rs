@@ -119,7 +119,7 @@ fn what_is_waived_begins_with_the_frame_that_was_believed() {
     s.record_of(Some(forged), n1, Body::Believed { from: n2, kind: 1 });
     let judges = s.play(Judges::new(&plan));
     let outcome = Outcome { end: at(2000), ..Outcome::default() };
-    let waivers = Report::new(&plan, &judges, outcome).waivers;
+    let waivers = Report::new(&plan, &judges, &outcome).waivers;
     let told: Vec<_> = waivers.iter().map(|waiver| (waiver.since, waiver.why)).collect();
     assert_eq!(
         told,

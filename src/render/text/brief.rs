@@ -11,7 +11,6 @@ use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, ODD, Page, labelled};
 use crate::render::replication::catch_up_lines;
 use crate::render::strip::{Drawn, Strip};
-use crate::render::without_further_facts;
 use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
 use squall_core::ids::NodeSet;
@@ -20,8 +19,8 @@ use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Record};
 use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
 use squall_judges::report::{
-    DATA_SAFETY, ExtendedReport, FaultSpan, GroupService, Judgement, Lag, Leadership, NOTICEABLE_WAIT,
-    Report, RunVerdict, with_other,
+    DATA_SAFETY, FaultSpan, GroupService, Judgement, Lag, Leadership, NOTICEABLE_WAIT, Report, RunVerdict,
+    with_other,
 };
 
 /// How many outages, faults, lagging members, broken rules and records are shown.
@@ -39,12 +38,7 @@ const NAME: usize = 16;
 
 /// The report in about 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the
 /// full one.
-pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
-    brief(&without_further_facts(report), form)
-}
-
-/// [`render_brief`] with lost writes and the worst group of clients.
-pub fn brief(report: &ExtendedReport, form: &Form<'_>) -> String {
+pub fn brief(report: &Report, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.notes(report);
@@ -56,14 +50,14 @@ pub fn brief(report: &ExtendedReport, form: &Form<'_>) -> String {
 }
 
 /// The short report as a part of a longer text, which ends with a verdict of its own.
-pub(crate) fn render_brief_among_others(report: &ExtendedReport, form: &Form<'_>) -> String {
+pub(crate) fn render_brief_among_others(report: &Report, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.text
 }
 
 /// The short report of one of many runs, with the commands that show more of it.
-pub(crate) fn render_brief_of_many(report: &ExtendedReport, form: &Form<'_>) -> String {
+pub(crate) fn render_brief_of_many(report: &Report, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.next(report);
@@ -72,7 +66,7 @@ pub(crate) fn render_brief_of_many(report: &ExtendedReport, form: &Form<'_>) -> 
 }
 
 impl Page<'_> {
-    fn brief(&mut self, report: &ExtendedReport) {
+    fn brief(&mut self, report: &Report) {
         self.summary(report);
         self.harm(report);
         self.package(report.implementation);
@@ -91,7 +85,7 @@ impl Page<'_> {
     }
 
     /// The scenario, and what came of it.
-    fn summary(&mut self, report: &ExtendedReport) {
+    fn summary(&mut self, report: &Report) {
         let verdict = self.styled(super::verdict_style(report.verdict), &report.verdict.to_string());
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let caveat = super::unsafe_clause(report).map_or(String::new(), |clause| self.styled(ODD, &clause));
@@ -104,7 +98,7 @@ impl Page<'_> {
     }
 
     /// Throughput, leaders, outages, lags and faults, from left to right.
-    fn picture(&mut self, report: &ExtendedReport) {
+    fn picture(&mut self, report: &Report) {
         let rows = rows(report);
         let names = rows.iter().map(|(name, _)| name.chars().count()).fold("served".len(), usize::max);
         let width = self.room().min(100) - names - 2;
@@ -124,7 +118,7 @@ impl Page<'_> {
         }
     }
 
-    fn clients_and_rules(&mut self, report: &ExtendedReport) {
+    fn clients_and_rules(&mut self, report: &Report) {
         self.text.push('\n');
         let mut grid = Grid::default();
         let room = self.room() - 10;
@@ -178,7 +172,7 @@ impl Page<'_> {
     }
 
     /// Rules and expectations that did not hold, with what shows it.
-    pub(crate) fn broken(&mut self, report: &ExtendedReport) {
+    pub(crate) fn broken(&mut self, report: &Report) {
         let violated = report.checks.iter().filter_map(|check| match &check.verdict {
             Verdict::Violated(violation) => Some((check, violation)),
             _ => None,
@@ -223,7 +217,7 @@ impl Page<'_> {
     }
 
     /// The commands that lead on from here.
-    fn next(&mut self, report: &ExtendedReport) {
+    fn next(&mut self, report: &Report) {
         let Some((run, explain)) = report.replay().zip(report.command("explain")) else { return };
         // A pipe can't be read again.
         let is_pipe = |file: &str| ["-", "/dev/stdin"].contains(&file) || file.starts_with("/dev/fd/");
@@ -251,7 +245,7 @@ impl Page<'_> {
 }
 
 /// How many safety rules held, and what became of the others.
-fn safety_line(report: &ExtendedReport) -> String {
+fn safety_line(report: &Report) -> String {
     let number = |wanted: fn(&Verdict) -> bool| {
         report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
     };
@@ -269,7 +263,7 @@ fn safety_line(report: &ExtendedReport) -> String {
 }
 
 /// The time without a leader in a line; none if there was none, or if its periods are listed.
-fn leaderless_line(report: &ExtendedReport) -> Option<String> {
+fn leaderless_line(report: &Report) -> Option<String> {
     let first = report.elections.first().filter(|_| !lists_leaderless(report))?;
     let total = short(report.time_without_leader());
     let line = match (first.is_cold_start(), report.elections.len()) {
@@ -286,7 +280,7 @@ fn leaderless_line(report: &ExtendedReport) -> Option<String> {
 }
 
 /// The slow periods in a line, with the reason for the one in which most operations failed.
-fn slow_line(report: &ExtendedReport) -> Option<String> {
+fn slow_line(report: &Report) -> Option<String> {
     let all = &report.slow_periods;
     let worst = all.iter().rev().max_by_key(|it| it.failed)?;
     let when = format!("{} from {} on", short(worst.length()), moment(worst.from));
@@ -298,12 +292,12 @@ fn slow_line(report: &ExtendedReport) -> Option<String> {
         "{} under a working leader, in {when}: {}{}",
         failed_operations(all),
         worst.why,
-        blamed_faults(&worst.faults())
+        blamed_faults(&worst.blame.fault_names())
     ))
 }
 
 /// The lags without those that only repeat that a node was down.
-fn telling_lags(report: &ExtendedReport) -> Vec<Lag> {
+fn telling_lags(report: &Report) -> Vec<Lag> {
     let end = Time::ZERO + report.simulated;
     let is_downtime = |lag: &Lag| {
         let crashes = report
@@ -318,7 +312,7 @@ fn telling_lags(report: &ExtendedReport) -> Vec<Lag> {
 }
 
 /// The rows of the picture: their names, and what they show.
-fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
+fn rows(report: &Report) -> Vec<(String, Vec<Drawn>)> {
     let end = Time::ZERO + report.simulated;
     let mut rows: Vec<(String, Vec<Drawn>)> = Vec::new();
     for &Leadership { leader, from, to, .. } in report.leaderships.iter().chain(&report.rivals) {

@@ -4,7 +4,7 @@ use crate::experiment::is_slower_than_outages;
 use crate::render::page::{BAD, Block, FAINT, Grid, Page};
 use crate::render::times::short_ns;
 use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
-use squall_judges::report::{ExtendedReport, GroupService, NOTICEABLE_WAIT, PATIENCE, ServiceFigures};
+use squall_judges::report::{GroupService, NOTICEABLE_WAIT, PATIENCE, Report, ServiceFigures};
 
 /// Maximum number of single clients in the table.
 const SINGLES: usize = 5;
@@ -15,7 +15,7 @@ pub(in crate::render) const WITHOUT_SERVICE: &str = "in which clients waited and
 impl Page<'_> {
     /// Lost writes, slow service and a group without service, if there are any. Every form has this directly
     /// below its title.
-    pub(crate) fn harm(&mut self, report: &ExtendedReport) {
+    pub(crate) fn harm(&mut self, report: &Report) {
         report.lost_writes.iter().for_each(|lost| self.warning(&format!("{lost}.")));
         slow_service(report).iter().for_each(|sentence| self.warning(sentence));
         unserved_group(report).iter().for_each(|sentence| self.warning(sentence));
@@ -29,7 +29,7 @@ impl Page<'_> {
     }
 
     /// A row for each group of clients, and for the single clients that were cut off.
-    pub(super) fn groups(&mut self, report: &ExtendedReport) {
+    pub(super) fn groups(&mut self, report: &Report) {
         if report.groups.is_empty() {
             return;
         }
@@ -110,7 +110,7 @@ pub(super) fn wait_line(clients: &ServiceFigures) -> Option<String> {
 }
 
 /// A sentence about waits that the outages don't show.
-fn slow_service(report: &ExtendedReport) -> Option<String> {
+fn slow_service(report: &Report) -> Option<String> {
     let (clients, latency) = (&report.clients, report.service.latency?);
     let mean_wait = clients.mean_wait?;
     is_slower_than_outages(latency.p99, clients.longest_outage.nanos(), clients.deadline.nanos()).then(|| {
@@ -136,7 +136,7 @@ pub(super) fn group_line(group: &GroupService) -> String {
 }
 
 /// A sentence about the worst group, if it had an outage over twice as long as any of all clients together.
-pub(crate) fn unserved_group(report: &ExtendedReport) -> Option<String> {
+pub(crate) fn unserved_group(report: &Report) -> Option<String> {
     let usual = report.clients.longest_outage.max(NOTICEABLE_WAIT);
     let worst =
         report.worst_group().filter(|group| group.figures.longest_outage > usual.saturating_mul(2))?;

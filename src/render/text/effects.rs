@@ -4,7 +4,7 @@ use super::{SPANS, first_three};
 use crate::render::page::{Block, Grid, Page, labelled};
 use anstyle::Style;
 use squall_judges::report::format::wrap;
-use squall_judges::report::{Effect, ExtendedReport};
+use squall_judges::report::{Effect, Report};
 
 /// Maximum number of reasons for idleness beside the verdict.
 const REASONS: usize = 4;
@@ -52,7 +52,7 @@ fn idle_lines(idle: &[Effect]) -> Vec<String> {
 
 impl Page<'_> {
     /// The table of the full report.
-    pub(super) fn effects(&mut self, report: &ExtendedReport) {
+    pub(super) fn effects(&mut self, report: &Report) {
         let rows = rows(&report.effects, SPANS, usize::MAX);
         if rows.is_empty() {
             return;

@@ -7,14 +7,14 @@ use squall_core::collections::SortedSet;
 use squall_core::plan::{Event, Expectation};
 use squall_core::time::Time;
 use squall_judges::report::format::{count, moment, wrap};
-use squall_judges::report::{Expected, ExtendedReport, Judgement};
+use squall_judges::report::{Expected, Judgement, Report};
 
 /// Width of the column of expectations, in narrow and wide terminals.
 const TEXT: (usize, usize) = (34, 54);
 
 impl Page<'_> {
     /// Each expectation with its verdict.
-    pub(super) fn expectations(&mut self, report: &ExtendedReport) {
+    pub(super) fn expectations(&mut self, report: &Report) {
         if report.expectations.is_empty() {
             return;
         }
@@ -39,13 +39,13 @@ impl Page<'_> {
             self.paragraph(text, FAINT);
         }
         let notes: SortedSet<_> =
-            (0..report.expectations.len()).filter_map(|place| difference(place, report)).collect();
+            report.expectations.iter().filter_map(|expected| difference(expected, report)).collect();
         notes.iter().for_each(|note| self.paragraph(note, FAINT));
     }
 
     /// Repeats the expectations that did not hold, at the end, where they are seen first.
-    pub(super) fn missed(&mut self, report: &ExtendedReport) {
-        for (place, expected) in report.expectations.iter().enumerate() {
+    pub(super) fn missed(&mut self, report: &Report) {
+        for expected in &report.expectations {
             let (style, title) = match expected.verdict {
                 Judgement::Held | Judgement::Waived => continue,
                 Judgement::Failed => (BAD, "Expectation failed"),
@@ -53,30 +53,29 @@ impl Page<'_> {
             };
             self.alert(style, title, "");
             self.paragraph(&format!("{}: {}.", expected.text, expected.why), Style::new());
-            blamed(place, report).iter().for_each(|sentence| self.paragraph(sentence, Style::new()));
+            blamed(expected, report).iter().for_each(|sentence| self.paragraph(sentence, Style::new()));
             cold_start(expected, report).iter().for_each(|hint| self.paragraph(hint, ODD));
-            difference(place, report).iter().for_each(|note| self.paragraph(note, FAINT));
+            difference(expected, report).iter().for_each(|note| self.paragraph(note, FAINT));
         }
     }
 }
 
-/// The faults behind the outages in the time in which the expectation at this place failed, if there are any.
-fn blamed(place: usize, report: &ExtendedReport) -> Option<String> {
-    let shortfall = report.shortfall(place).filter(|shortfall| !shortfall.is_absence)?;
+/// The faults behind the outages in the time in which this expectation failed, if there are any.
+fn blamed(expected: &Expected, report: &Report) -> Option<String> {
+    let shortfall = expected.measured.shortfall.as_ref().filter(|shortfall| !shortfall.is_absence)?;
     let (from, to) = (shortfall.period.0.max(shortfall.causes_within.0), shortfall.period.1);
 
     let outages = report.client_outages.iter().filter(|outage| outage.from <= to && from < outage.to);
     let phases = outages.flat_map(|outage| report.phases_of(outage));
-    let phases =
-        phases.filter(|phase| shortfall.admits(phase.period.from, phase.period.from + phase.period.length));
-    let faults: SortedSet<&str> = phases.flat_map(|phase| phase.faults()).collect();
+    let phases = phases.filter(|phase| shortfall.admits(phase.from, phase.from + phase.length));
+    let faults: SortedSet<&str> = phases.flat_map(|phase| phase.blame.fault_names()).collect();
 
     let faults = blamed_faults(&Vec::from_iter(faults));
     (!faults.is_empty()).then(|| format!("Clients had an outage in that time{faults}."))
 }
 
 /// A hint for an expectation about service that failed while the cluster was starting, before any fault.
-pub(crate) fn cold_start(expected: &Expected, report: &ExtendedReport) -> Option<String> {
+pub(crate) fn cold_start(expected: &Expected, report: &Report) -> Option<String> {
     let has_span = matches!(
         expected.expectation,
         Expectation::Downtime { .. }
@@ -88,8 +87,7 @@ pub(crate) fn cold_start(expected: &Expected, report: &ExtendedReport) -> Option
         return None;
     }
 
-    let place = report.expectations.iter().position(|other| other == expected)?;
-    let (from, to) = report.shortfall(place).filter(|shortfall| !shortfall.is_absence)?.period;
+    let (from, to) = expected.measured.shortfall.as_ref().filter(|shortfall| !shortfall.is_absence)?.period;
     let first = report.outages.first().filter(|first| first.from == Time::ZERO && first.leader.is_none())?;
     let elected = first.from + first.length;
 
@@ -106,12 +104,12 @@ pub(crate) fn cold_start(expected: &Expected, report: &ExtendedReport) -> Option
     })
 }
 
-/// How the figure of the expectation at this place differs from a similar one in the report, if it does.
-fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
-    let (expected, counters) = (&report.expectations[place], &report.counters);
+/// How the figure of this expectation differs from a similar one in the report, if it does.
+fn difference(expected: &Expected, report: &Report) -> Option<String> {
+    let counters = &report.counters;
     let is_other_lag = || {
         let is_other = |entries| report.lags.iter().all(|lag| lag.entries != entries);
-        !report.lags.is_empty() && report.greatest_lag(place).is_some_and(is_other)
+        !report.lags.is_empty() && expected.measured.greatest_lag.is_some_and(is_other)
     };
     Some(match expected.expectation {
         _ if expected.verdict == Judgement::Vacuous => return None,

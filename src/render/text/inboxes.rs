@@ -5,12 +5,12 @@ use crate::render::page::{FAINT, Grid, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
 use squall_core::ids::NodeId;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use squall_judges::report::format::count;
 
 impl Page<'_> {
     /// The queue at each node, if processing messages takes time.
-    pub(super) fn inboxes(&mut self, report: &ExtendedReport) {
+    pub(super) fn inboxes(&mut self, report: &Report) {
         let Some(inbox) = &report.inboxes else { return };
         self.heading("Inboxes", "");
         load_line(report).iter().for_each(|line| self.paragraph(&format!("Load: {line}."), Style::new()));
@@ -36,7 +36,7 @@ impl Page<'_> {
 }
 
 /// The utilisation and the capacity; none if messages cost nothing.
-pub(super) fn load_line(report: &ExtendedReport) -> Option<String> {
+pub(super) fn load_line(report: &Report) -> Option<String> {
     let busy = report.utilisation?;
     let [mean, peak] = [busy.mean_ppb, busy.peak_ppb].map(|share| busy_text(share as f64));
     Some(format!("busiest node {mean} busy, {peak} at its peak{}", capacity_clause(report.capacity)))

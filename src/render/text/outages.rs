@@ -6,18 +6,18 @@ use crate::render::page::{FAINT, Grid, Page};
 use crate::render::times::longest;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, short, wrap};
-use squall_judges::report::{ClientOutage, ExtendedReport, Outage, SlowPeriod, Window, WithBlame};
+use squall_judges::report::{ClientOutage, Outage, Report, SlowPeriod, Window};
 
 /// The phases with or without a leader are named only if they took one part in this many of their outage.
 const NOTABLE_PART: u64 = 20;
 
 impl Page<'_> {
     /// At most this many outages, each with its main causes; or else the periods without a leader.
-    pub(super) fn longest_outages(&mut self, report: &ExtendedReport, most: usize) {
+    pub(super) fn longest_outages(&mut self, report: &Report, most: usize) {
         if lists_leaderless(report) {
-            let phases = report.outages_with_blame().filter(|phase| phase.period.leader.is_none());
-            let shown = longest(phases, most, |phase| phase.period.length, |phase| phase.place);
-            let vacant = shown.iter().map(|phase| (phase.period.from, phase.period.length, reason(phase)));
+            let phases = report.outages.iter().filter(|phase| phase.leader.is_none());
+            let shown = longest(phases, most, |phase| phase.length, |phase| phase.place);
+            let vacant = shown.iter().map(|phase| (phase.from, phase.length, reason(phase)));
 
             let unfollowed = report.unfollowed_periods();
             let row =
@@ -50,7 +50,7 @@ impl Page<'_> {
     }
 
     /// The outages, and then their phases.
-    pub(super) fn outages(&mut self, report: &ExtendedReport) {
+    pub(super) fn outages(&mut self, report: &Report) {
         if !report.client_outages.is_empty() {
             self.longest_outages(report, SPANS);
         }
@@ -59,26 +59,24 @@ impl Page<'_> {
         }
 
         self.heading("Phases", "periods without a leader, or in which the leader served nobody");
-        let shown =
-            longest(report.outages_with_blame(), SPANS, |outage| outage.period.length, |outage| outage.place);
-        let rows = shown.iter().map(|blamed| {
-            let outage = blamed.period;
+        let shown = longest(&report.outages, SPANS, |outage| outage.length, |outage| outage.place);
+        let rows = shown.iter().map(|outage| {
             let leader = outage.leader.map_or("none".into(), |leader| leader.to_string());
-            ([moment(outage.from), short(outage.length), leader], blamed.faults(), &*outage.why)
+            ([moment(outage.from), short(outage.length), leader], outage.blame.fault_names(), &*outage.why)
         });
         self.blamed_periods("leader", rows.collect(), report.outages.len());
     }
 
-    pub(super) fn slow_periods(&mut self, report: &ExtendedReport) {
+    pub(super) fn slow_periods(&mut self, report: &Report) {
         if report.slow_periods.is_empty() {
             return;
         }
         let all = counted(report.slow_periods.len() as u64, "period");
         self.heading("Slow periods", &format!("{all} in which operations failed under a working leader"));
         let shown = longest(&report.slow_periods, SPANS, |it| it.length(), |it| it.from);
-        let rows = shown
-            .iter()
-            .map(|it| ([moment(it.from), short(it.length()), count(it.failed)], it.faults(), &*it.why));
+        let rows = shown.iter().map(|it| {
+            ([moment(it.from), short(it.length()), count(it.failed)], it.blame.fault_names(), &*it.why)
+        });
         self.blamed_periods("failed", rows.collect(), report.slow_periods.len());
     }
 
@@ -103,12 +101,12 @@ impl Page<'_> {
 
 /// Whether a short report lists the periods without a leader: no client had an outage, and there is more to
 /// say than that the cluster started.
-pub(super) fn lists_leaderless(report: &ExtendedReport) -> bool {
+pub(super) fn lists_leaderless(report: &Report) -> bool {
     report.client_outages.is_empty() && (report.service.invoked == 0 || report.elections.len() > 1)
 }
 
 /// The main reason of an outage for its time without a leader, and that for its time with one.
-fn causes(outage: &ClientOutage, report: &ExtendedReport) -> String {
+fn causes(outage: &ClientOutage, report: &Report) -> String {
     let mut lines = match parts_of(outage, report) {
         [Some(without), Some(with)]
             if without.length.min(with.length).saturating_mul(NOTABLE_PART) < outage.length() =>
@@ -131,8 +129,8 @@ fn causes(outage: &ClientOutage, report: &ExtendedReport) -> String {
     lines.join("\n")
 }
 
-fn reason(phase: &WithBlame<'_, Outage>) -> String {
-    format!("{}{}", phase.period.why, blamed_faults(&phase.faults()))
+fn reason(phase: &Outage) -> String {
+    format!("{}{}", phase.why, blamed_faults(&phase.blame.fault_names()))
 }
 
 /// The end of a sentence that names these faults, such as " (faults: a, b)"; empty if there are none.

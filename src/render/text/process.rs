@@ -2,14 +2,14 @@
 
 use crate::render::page::{Block, Page, TITLE};
 use anstyle::Style;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use squall_language::adapters::command_in;
 
 const SYNC_IS_NEEDED: &str = "A write is durable only after `sync`. If the library stores nothing, its \
                               adapter still has to call `sync` after each write.";
 
 impl Page<'_> {
-    pub(super) fn help_for_process(&mut self, report: &ExtendedReport) {
+    pub(super) fn help_for_process(&mut self, report: &Report) {
         if command_in(report.implementation.name()).is_some() && report.has_early_acknowledgement {
             self.paragraph(SYNC_IS_NEEDED, Style::new());
         }

@@ -112,7 +112,7 @@ pub(crate) fn page() -> anyhow::Result<String> {
         let mut recorder = Recorder::default();
         let mut run = Run::new(&plan).with_options(&options).observed_by(&mut recorder).judge();
         run.outcome.file = Some(name.into());
-        sheets.push(sheet(&plan, &run.extended_report(), recorder, Some(lesson)));
+        sheets.push(sheet(&plan, &run.report(), recorder, Some(lesson)));
     }
     Ok(squall_page::render("Learn Raft", &sheets))
 }

@@ -3,7 +3,7 @@
 use crate::system::second_process::Again;
 use squall_core::check::Verdict;
 use squall_fuzzer::runner::{self, Checkpoints, JudgedRun, Run};
-use squall_judges::report::{Coverage, Effect, ExtendedReport, Judges, Reached, Timeline};
+use squall_judges::report::{Assessment, Coverage, Effect, Inquiries, Judges, Reached, Report, Timeline};
 
 /// A run with the observers whose results go into its report.
 ///
@@ -21,7 +21,7 @@ pub(crate) struct CheckedRun<'plan> {
 
 /// The result of a [`CheckedRun`].
 pub(crate) struct Reported {
-    pub(crate) report: ExtendedReport,
+    pub(crate) report: Report,
     pub(crate) judges: Judges,
     /// Why the run could not be compared with a second process.
     pub(crate) trouble: Option<anyhow::Error>,
@@ -46,10 +46,16 @@ impl<'plan> CheckedRun<'plan> {
     }
 
     /// Checks that the run is deterministic, and reports it. `number` is its place among a command's runs.
-    pub(crate) fn report(self, run: JudgedRun<'plan>, file: String, number: u64) -> Reported {
+    /// If it `is_alone`, no other seed can test what it has missed.
+    pub(crate) fn report(
+        self,
+        mut run: JudgedRun<'plan>,
+        file: String,
+        number: u64,
+        is_alone: bool,
+    ) -> Reported {
         let Self { again, checkpoints, coverage, timeline } = self;
         let plan = again.plan;
-        let mut run = run.with_evidence();
         run.outcome.file = Some(file);
 
         let uses_second_process = checkpoints.is_some();
@@ -61,25 +67,30 @@ impl<'plan> CheckedRun<'plan> {
             }
         }
 
-        let mut report = run.bare_report();
-        report.coverage = coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan)));
-        report.timeline = timeline.map(|timeline| timeline.all(run.outcome.end));
-
         // The check in this process needs the verdict: it repeats all runs that fail, but few that pass.
+        let mut assessed = run.assess();
         if !uses_second_process {
             let is_chosen = runner::is_repeated(number, plan.seed);
-            report = runner::repeat(report, plan, (is_chosen, again.fail_fast), &|| again.options());
+            assessed = runner::repeat(assessed, plan, (is_chosen, again.fail_fast), &|| again.options());
+        }
+        if is_alone {
+            assessed.judge_alone();
         }
 
-        let mut report = run.extend(report);
-        report.effects.extend(idle_bug(again, &report));
+        let inquiries = Inquiries {
+            coverage: coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan))),
+            timeline: timeline.map(|timeline| timeline.all(run.outcome.end)),
+            idle_bug: idle_bug(again, &assessed),
+            ..Inquiries::default()
+        };
+        let report = run.report_from(assessed, inquiries);
         Reported { report, judges: run.judges, trouble }
     }
 }
 
 /// Says that a deliberate break of Raft changed nothing, so that a pass is not taken for a test of it.
-fn idle_bug(again: Again<'_>, report: &ExtendedReport) -> Option<Effect> {
-    let has_violation = report.checks.iter().any(|check| matches!(check.verdict, Verdict::Violated(_)));
+fn idle_bug(again: Again<'_>, assessed: &Assessment) -> Option<Effect> {
+    let has_violation = assessed.checks.iter().any(|check| matches!(check.verdict, Verdict::Violated(_)));
     if !again.plan.breaks_raft() || has_violation {
         return None;
     }
@@ -89,5 +100,5 @@ fn idle_bug(again: Again<'_>, report: &ExtendedReport) -> Option<Effect> {
     let end = runner::simulate(&correct, correct.seed, (), &again.options()).ok()?;
 
     let name = again.plan.cluster.raft.bug.map_or("vote_ignores_logs".into(), |bug| format!("bug {bug:?}"));
-    (end.digest == report.digest).then(|| Effect::idle(name, "a correct Raft does exactly the same"))
+    (end.digest == assessed.digest).then(|| Effect::idle(name, "a correct Raft does exactly the same"))
 }

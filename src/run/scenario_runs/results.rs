@@ -14,7 +14,7 @@ use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
-use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, arguments_for, with_other};
+use squall_judges::report::{Effect, Interruption, Report, Timeline, arguments_for, with_other};
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -48,7 +48,7 @@ pub(crate) struct Ran<'a> {
     pub(crate) element: Option<String>,
     /// Why the run could not be compared with a second process.
     pub(crate) trouble: Option<anyhow::Error>,
-    report: Option<ExtendedReport>,
+    report: Option<Report>,
     /// The page to move through the run, if it is to be written.
     page: Option<String>,
     wall: Duration,
@@ -69,11 +69,8 @@ impl<'a> Ran<'a> {
 
         let options = again.options();
         let run = checked.judge(Run::new(&plan).with_options(&options).maybe_observed_by(recorder.as_mut()));
-        let Reported { mut report, trouble, .. } = checked.report(run, scenario.name(), number);
-
-        if work.seeds() == 1 {
-            report.report.judge_alone();
-        }
+        let Reported { mut report, trouble, .. } =
+            checked.report(run, scenario.name(), number, work.seeds() == 1);
 
         let is_shown = report.failed() && !wanted.json;
         if is_shown || is_written || wanted.json {
@@ -81,9 +78,9 @@ impl<'a> Ran<'a> {
         }
         Self {
             scenario,
-            figures: Figures::of_extended(&report),
+            figures: Figures::of(&report),
             page: recorder.map(|recorder| run_page::of_run(&plan, &report, recorder)),
-            element: wanted.json.then(|| json::extended_element(&report)),
+            element: wanted.json.then(|| json::element(&report)),
             report: (is_shown || is_written).then_some(report),
             trouble,
             wall: Duration::from_nanos(watch.nanos()),
@@ -105,7 +102,7 @@ pub(crate) struct Results<'a> {
     pub(crate) side_by_side: SideBySide,
     pub(crate) rows: Vec<Figures>,
     /// The reports of the rows that failed, unless JSON is wanted.
-    pub(crate) failed: Vec<ExtendedReport>,
+    pub(crate) failed: Vec<Report>,
     /// The errors beside the runs, such as files that can't be written.
     pub(crate) troubles: Vec<anyhow::Error>,
     work: &'a Work,
@@ -150,8 +147,7 @@ impl<'a> Results<'a> {
         on_failure: impl FnOnce(&Figures),
     ) -> Option<Batch> {
         let Ran { scenario, mut figures, mut report, page, trouble, wall, .. } = ran;
-        let is_allowed =
-            self.batch_of(scenario).is_some_and(|batch| batch.add_extended(&figures, report.take()));
+        let is_allowed = self.batch_of(scenario).is_some_and(|batch| batch.add(&figures, report.take()));
         self.total.add_run(figures.verdict, figures.digest, is_allowed);
 
         if self.work.is_varied() {
@@ -274,7 +270,7 @@ impl<'a> Results<'a> {
         self.troubles.extend(self.cases.end("squall run", &statement, self.wanted.junit, annotations));
     }
 
-    fn keep_report_of_row(&mut self, scenario: &Scenario, report: ExtendedReport, page: Option<String>) {
+    fn keep_report_of_row(&mut self, scenario: &Scenario, report: Report, page: Option<String>) {
         if let Some((folder, page)) = self.wanted.folder.zip(page) {
             self.troubles.extend(write_run_report(folder, &scenario.report_name(), &report, page).err());
         }

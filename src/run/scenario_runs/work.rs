@@ -7,7 +7,7 @@ use crate::render::ci::Invalid;
 use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::slug_of;
 use squall_fuzzer::runner::is_standard_input;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use squall_language::scenario::Assignment;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -47,7 +47,7 @@ impl Scenario {
     }
 
     /// The capacity to state under the report of one of its runs.
-    pub(crate) fn capacity_under(&self, report: &ExtendedReport) -> Option<u64> {
+    pub(crate) fn capacity_under(&self, report: &Report) -> Option<u64> {
         let estimate = self.estimated_capacity()?;
         let mut served = ServedLoad::new(&self.plan);
         served.add(&Trial::of(report));

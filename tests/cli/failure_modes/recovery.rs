@@ -37,7 +37,8 @@ fn a_member_that_gains_slowly_is_on_its_way() {
     );
     let testbed = cluster.testbed();
     let run = SeedRun::full(&testbed, cluster.seed_of("follower-crash"));
-    assert!(!run.report.laggards.is_empty() && !run.observation.failed(), "{:?}", run.observation);
+    let laggards = Run::new(&run.plan).judge().report().laggards;
+    assert!(!laggards.is_empty() && !run.observation.failed(), "{:?}", run.observation);
 }
 
 #[test]
@@ -100,7 +101,7 @@ fn a_cluster_that_recovers_too_late_fails_but_is_not_said_to_stay_down() {
 fn a_run_that_ends_early_counts_the_operations_that_were_open_at_the_end_of_its_schedule() {
     // With this seed, service stops within the clients' timeout of that end.
     let run = SeedRun::full(&Cluster::case("late-collapse").testbed(), 45_847);
-    let whole = Run::new(&run.plan).judge().bare_report();
+    let whole = Run::new(&run.plan).judge().assess();
 
     assert_eq!(whole.verdict, RunVerdict::Expectation);
     assert!(run.report.cut && run.observation.failed(), "{:?}", run.observation);

@@ -142,7 +142,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
         // The runs differ only in their expectations, so one whole run judges them all.
         let expectations = runs.iter().flat_map(|run| run.plan.expectations.clone()).collect();
         let plan = Plan { expectations, ..runs[0].plan.clone() };
-        let whole = squall::Run::new(&plan).judge().bare_report();
+        let whole = squall::Run::new(&plan).judge().assess();
         assert!(whole.verdict <= RunVerdict::Expectation, "seed {seed}");
 
         for (run, results) in runs.iter().zip(whole.expectations.chunks(runs[0].plan.expectations.len())) {
@@ -163,7 +163,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
 fn a_run_goes_on_while_the_usual_latency_may_still_decide_which_waits_count() {
     for (case, seed, fails) in [("late-at-first", 46_901, false), ("late-at-last", 36_515, true)] {
         let run = SeedRun::full(&Cluster::case(case).testbed(), seed);
-        let whole = squall::Run::new(&run.plan).judge().bare_report();
+        let whole = squall::Run::new(&run.plan).judge().assess();
         assert_eq!(
             [run.observation.failed(), whole.verdict >= RunVerdict::Expectation],
             [fails; 2],
@@ -183,7 +183,7 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
         Vec::from_iter((0..40).map(|round| SeedRun::full(&testbed, round * testbed.seeds_per_round())));
     assert!(runs.iter().any(|run| run.observation.failed()));
     for run in runs {
-        assert_eq!(run.report.verdict, squall::Run::new(&run.plan).judge().bare_report().verdict);
+        assert_eq!(run.report.verdict, squall::Run::new(&run.plan).judge().assess().verdict);
     }
 }
 

@@ -6,14 +6,12 @@ use crate::hunt::{hunt_over, profile, shipped};
 use squall_core::plan::{Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Strategy};
 use squall_fuzzer::runner::{self, Hunt, RandomRun, Run};
-use squall_judges::report::{Livelock, Point, Report, RunVerdict};
+use squall_judges::report::{Assessment, Livelock, Point, RunVerdict};
 use squall_language::scenario::write;
 use std::collections::BTreeSet;
 
 fn hunt(profile: &Profile, software: &'static Negligent) -> Hunt<'static> {
-    let mut hunt = hunt_over(software, profile, Strategy::Blind);
-    hunt.has_blame = false;
-    hunt
+    hunt_over(software, profile, Strategy::Blind)
 }
 
 /// The first run that fails, of this many seeds that have a duty.
@@ -23,9 +21,9 @@ fn first_failure(profile: &str, software: &'static Negligent, duties: u64) -> Op
     (0..duties).map(|duty| hunter.run(2 * duty + 1)).find(|run| Failure::of(&run.report).is_some())
 }
 
-fn replayed(plan: &Plan, software: &'static Negligent) -> Report {
+fn replayed(plan: &Plan, software: &'static Negligent) -> Assessment {
     let text = write(plan);
-    Run::over(software, &text).unwrap_or_else(|errors| panic!("{errors}\n{text}")).judge().report()
+    Run::over(software, &text).unwrap_or_else(|errors| panic!("{errors}\n{text}")).judge().assess()
 }
 
 #[test]

@@ -14,8 +14,7 @@ fn no_hunt_accuses_a_lawful_variant() {
     let profile = shipped("default");
     let mut complaints = Vec::new();
     for variant in VARIANTS {
-        let mut hunt = hunt_over(variant, &profile, Strategy::Blind);
-        hunt.has_blame = false;
+        let hunt = hunt_over(variant, &profile, Strategy::Blind);
 
         let mut hunter = hunt.hunter();
         for seed in asked_seeds().unwrap_or_else(|| some_of(0..20)) {
@@ -36,8 +35,7 @@ fn no_hunt_accuses_a_lawful_variant() {
 #[test]
 fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_members() {
     let profile = shipped("replacements");
-    let mut hunt = hunt_over(&IGNORES_UNKNOWN_CANDIDATES, &profile, Strategy::Blind);
-    hunt.has_blame = false;
+    let hunt = hunt_over(&IGNORES_UNKNOWN_CANDIDATES, &profile, Strategy::Blind);
 
     // Every eighth seed may have its quorums probed. The search begins just before one that is known to fail.
     let mut hunter = hunt.hunter();
@@ -48,5 +46,8 @@ fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_member
 
     let mut correct = found.plan;
     correct.cluster.implementation = Implementation::Squall;
-    assert!(Failure::of(&squall_fuzzer::runner::report(&correct)).is_none(), "a correct Raft recovers");
+    assert!(
+        Failure::of(&squall_fuzzer::runner::report(&correct).assessment()).is_none(),
+        "a correct Raft recovers"
+    );
 }

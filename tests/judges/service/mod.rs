@@ -3,19 +3,19 @@
 use crate::common::{path, plan, shipped, some_of};
 use Judgement::{Failed, Held, Waived};
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::extended_report;
-use squall_judges::report::{ExtendedReport, Judgement};
+use squall_fuzzer::runner::report;
+use squall_judges::report::{Judgement, Report};
 
-fn case(name: &str, seed: u64) -> ExtendedReport {
+fn case(name: &str, seed: u64) -> Report {
     let text = std::fs::read_to_string(path(&format!("tests/judges/service/{name}.ron"))).expect("a case");
-    extended_report(&Plan { seed, ..plan(&text) })
+    report(&Plan { seed, ..plan(&text) })
 }
 
-fn run(fields: &str, seed: u64) -> ExtendedReport {
-    extended_report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {fields})"#)))
+fn run(fields: &str, seed: u64) -> Report {
+    report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {fields})"#)))
 }
 
-fn verdicts(report: &ExtendedReport) -> Vec<Judgement> {
+fn verdicts(report: &Report) -> Vec<Judgement> {
     report.expectations.iter().map(|expected| expected.verdict).collect()
 }
 
@@ -53,10 +53,10 @@ fn long_timers_hide_no_outage() {
 
 #[test]
 fn commits_that_serve_nobody_split_no_outage() {
-    let report = extended_report(&shipped("cures/overload"));
+    let report = report(&shipped("cures/overload"));
     let last = report.client_outages.last().expect("an outage");
     assert!(last.length().as_secs_f64() > 12.0 && last.is_lasting, "{last:?}");
-    assert!(report.phases_of(last).count() > 1);
+    assert!(report.phases_of(last).len() > 1);
     assert_eq!(report.clients.latency_p50, None, "most operations failed");
 }
 

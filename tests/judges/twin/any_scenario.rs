@@ -9,7 +9,7 @@ use squall_core::plan::{Expectation, Moment, Plan, Span};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{Options, judge};
-use squall_judges::report::{ExtendedReport, Judgement, Judges, Report};
+use squall_judges::report::{Judgement, Judges, Report};
 use std::ops::Range;
 
 #[test]
@@ -32,11 +32,11 @@ fn the_service_in_any_scenario_follows_from_its_history() {
     assert!((1..with_operations).contains(&with_outages));
 }
 
-fn compare(mut plan: Plan, seed: u64, differ: &mut Differences) -> ExtendedReport {
+fn compare(mut plan: Plan, seed: u64, differ: &mut Differences) -> Report {
     let period = expect_service(&mut plan, seed);
     let (mut judges, mut records) = (Judges::new(&plan), Vec::new());
     let outcome = judge(&plan, &mut judges, &mut [&mut records], &Options::default());
-    let report = ExtendedReport::new(Report::new(&plan, &judges, outcome), &plan, &judges, None);
+    let report = Report::new(&plan, &judges, &outcome);
 
     let history = History::new(&plan, &records, report.simulated.nanos());
     history.compare(&report, differ);
@@ -54,7 +54,7 @@ fn compare(mut plan: Plan, seed: u64, differ: &mut Differences) -> ExtendedRepor
         differ.note(&format!("{}: {}", expected.text, expected.why), &told, &own);
     }
 
-    let unexplained = report.client_outages.iter().find(|outage| report.phases_of(outage).next().is_none());
+    let unexplained = report.client_outages.iter().find(|outage| report.phases_of(outage).is_empty());
     differ.note("outage without a phase", &unexplained, &None);
     report
 }

@@ -24,7 +24,7 @@ use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
 use squall_fuzzer::fuzz::draw;
-use squall_judges::report::{ExtendedReport, Judgement, Judges, Outcome, Report};
+use squall_judges::report::{Judgement, Judges, Outcome, Report};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::sync::Mutex;
@@ -370,7 +370,7 @@ pub fn compare(plan: &Plan, verdicts: &mut Verdicts) -> Vec<String> {
     records.iter().for_each(|record| judges.observe(record));
     let outcome =
         Outcome { digest: ended.digest, end: ended.time, events: ended.events, ..Outcome::default() };
-    let report = ExtendedReport::new(Report::new(plan, &judges, outcome), plan, &judges, None);
+    let report = Report::new(plan, &judges, &outcome);
     let twin = Twin::new(plan, &records, ended.time);
     let mut differ = Differences { run: format!("{}, seed {}", plan.name, plan.seed), all: Vec::new() };
     twin.history.compare(&report, &mut differ);

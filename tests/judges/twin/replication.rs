@@ -10,7 +10,7 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
 use squall_fuzzer::runner::{Options, judge};
-use squall_judges::report::{ExtendedReport, Judges, Report};
+use squall_judges::report::{Judges, Report};
 
 /// When a member was back, the member, when it had caught up, its missed entries, and whether by snapshot.
 type CatchUp = (Time, NodeId, Option<Time>, u64, bool);
@@ -28,7 +28,7 @@ fn catching_up_and_two_leaders_follow_from_the_trace() {
         let plan = squall_fuzzer::fuzz::draw(&profiles[seed as usize % profiles.len()], seed);
         let (mut judges, mut records) = (Judges::new(&plan), Vec::new());
         let outcome = judge(&plan, &mut judges, &mut [&mut records], &Options::default());
-        let report = ExtendedReport::new(Report::new(&plan, &judges, outcome), &plan, &judges, None);
+        let report = Report::new(&plan, &judges, &outcome);
 
         let told_catch_ups = report
             .catch_ups

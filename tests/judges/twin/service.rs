@@ -5,7 +5,7 @@ use super::Differences;
 use squall_core::plan::{Arrival, Expectation, GroupName, Plan};
 use squall_core::time::Duration;
 use squall_core::trace::Record;
-use squall_judges::report::{ExtendedReport, ServiceFigures};
+use squall_judges::report::{Report, ServiceFigures};
 use squall_traces::{Format, HistoryLines};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -394,7 +394,7 @@ impl<'a> History<'a> {
     }
 
     /// Notes where the figures of a report differ.
-    pub fn compare(&self, report: &ExtendedReport, differ: &mut Differences) {
+    pub fn compare(&self, report: &Report, differ: &mut Differences) {
         let told: Vec<_> = report.client_outages.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
         differ.note("outages", &told, &self.outages().iter().map(|it| (it.from, it.to)).collect());
         self.compare_figures(&report.clients, differ);

@@ -246,7 +246,10 @@ fn outages_are_put_down_to_these_faults() {
     ] {
         let report = shows(cluster, &format!(r#"(id: "f", at: "2s", for: "2s", do: {action})"#), "");
         let longest = report.outages.iter().max_by_key(|outage| outage.length).expect("an outage");
-        assert!(longest.why.contains(why) && longest.fault.as_deref() == Some("f"), "{action}: {longest:?}");
+        assert!(
+            longest.why.contains(why) && longest.blame.main_fault() == Some("f"),
+            "{action}: {longest:?}"
+        );
     }
 }
 
@@ -278,7 +281,7 @@ fn clients_that_wait_for_a_silent_node_are_put_down_to_its_fault() {
         ));
         let outages = (0..30).flat_map(|seed| report(&plan, seed).outages);
         let waits: Vec<_> = outages.filter(|outage| outage.leader.is_some()).collect();
-        assert!(!waits.is_empty() && waits.iter().all(|it| it.fault.as_deref() == Some("f")), "{waits:?}");
+        assert!(!waits.is_empty() && waits.iter().all(|it| it.blame.main_fault() == Some("f")), "{waits:?}");
     }
 }
 
@@ -420,9 +423,9 @@ fn local_reads_are_warned_of_only_with_clients() {
 fn records_stand_under_the_violation_that_they_led_to() {
     let faults = r#"(at: "2s", for: "2s", do: DiskStall(Nodes([2, 3]))),
         (at: "3s", for: "1s", do: Crash(Nodes([2, 3]))), (at: "3s", do: Crash(Node(1)))"#;
-    let report = squall_fuzzer::runner::find(&situation("bug: AckBeforeFlush", faults, "")).report;
+    let report = squall_fuzzer::runner::report(&situation("bug: AckBeforeFlush", faults, ""));
     let form = squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-    let text = squall::internal::text::render_brief(&report, &form);
+    let text = squall::internal::text::brief(&report, &form);
     let places = ["of durable commit", "n1 knows entry", "of leader completeness"].map(|it| text.find(it));
     assert!(places[0].is_some() && places.is_sorted(), "{text}");
 }

@@ -87,38 +87,33 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
             .filter(|found| key != "error" || !found.contains(wanted));
     }
     let plan = read_back(text);
-    (0..3).map(|seed| squall_fuzzer::runner::extended_report(&Plan { seed, ..plan.clone() })).find_map(
-        |report| {
-            if key == "expect" {
-                let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
-                let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
-                return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
-            }
-            if key == "fails" {
-                return report
-                    .expectations
-                    .iter()
-                    .find(|it| it.verdict != Judgement::Failed)
-                    .map(|it| format!("{}: {}", it.text, it.why));
-            }
-            if key == "report" {
-                let form =
-                    squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-                let text = squall::internal::text::brief(&report, &form);
-                return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
-                    .filter(|found| !found.contains(wanted));
-            }
-            let faults = |place| {
-                Some(report.outage_faults(place).join(", "))
-                    .filter(|it| !it.is_empty())
-                    .unwrap_or("none".into())
-            };
-            let outages = report
-                .outages
+    (0..3).map(|seed| squall_fuzzer::runner::report(&Plan { seed, ..plan.clone() })).find_map(|report| {
+        if key == "expect" {
+            let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
+            let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
+            return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
+        }
+        if key == "fails" {
+            return report
+                .expectations
                 .iter()
-                .enumerate()
-                .map(|(place, it)| format!("{} ({})", it.why, faults(place)));
-            Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
-        },
-    )
+                .find(|it| it.verdict != Judgement::Failed)
+                .map(|it| format!("{}: {}", it.text, it.why));
+        }
+        if key == "report" {
+            let form =
+                squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+            let text = squall::internal::text::brief(&report, &form);
+            return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
+                .filter(|found| !found.contains(wanted));
+        }
+        let faults = |place: usize| {
+            Some(report.outages[place].blame.fault_names().join(", "))
+                .filter(|it| !it.is_empty())
+                .unwrap_or("none".into())
+        };
+        let outages =
+            report.outages.iter().enumerate().map(|(place, it)| format!("{} ({})", it.why, faults(place)));
+        Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
+    })
 }

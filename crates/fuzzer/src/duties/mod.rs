@@ -39,7 +39,7 @@ use rest::Ending;
 use script::{Demand, Script};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
-use squall_judges::report::{Coverage, Feature, Judgement, Judges, Point, Report};
+use squall_judges::report::{Assessment, Coverage, Feature, Judgement, Judges, Point};
 
 /// The time that a step of a duty gets at first, in longest election timeouts. It is nearly always enough.
 const USUAL_PATIENCE: u64 = 4;
@@ -94,7 +94,7 @@ pub(crate) enum Outcome {
     /// With the points of coverage that its run reached.
     Met(Vec<Point>),
     /// With the run that fails.
-    Missed(Box<(Plan, Report)>),
+    Missed(Box<(Plan, Assessment)>),
 }
 
 /// Asks the software for one of the duties that a drawn plan implies. `None` if it owes none, if a premise
@@ -135,13 +135,12 @@ pub(crate) fn demand(drawn: &Plan, seed: u64, tested: Tested, has_coverage: bool
 
     // This run may be long, so it is made only once, with all that a finding needs.
     let run = Run::new(&plan).judge_with(judges(&plan));
-    let verdicts = run.bare_report();
+    let verdicts = run.assess();
     if Failure::of(&verdicts).is_none() {
         let is_waived = verdicts.expectations.iter().any(|expected| expected.verdict == Judgement::Waived);
         return (!is_waived).then(|| Outcome::Met(Feature::points_of(&plan, &run.judges, &verdicts)));
     }
-    let report = run.with_evidence().report();
-    Some(Outcome::Missed(Box::new((plan, report))))
+    Some(Outcome::Missed(Box::new((plan, verdicts))))
 }
 
 /// A random duty among those that the cluster owes, with its scenario. `demanding` writes that, if it is
@@ -167,11 +166,11 @@ fn choose_duty(
 }
 
 /// The verdicts on a plan and the points that it reaches, found out as cheaply as possible.
-fn run_cheaply(plan: &Plan, has_coverage: bool) -> (Report, Vec<Point>) {
+fn run_cheaply(plan: &Plan, has_coverage: bool) -> (Assessment, Vec<Point>) {
     let mut coverage = has_coverage.then(|| Coverage::new(plan.cluster.nodes()));
     let run = Run::new(plan).without_digest().maybe_observed_by(coverage.as_mut());
     let run = run.judge_with(judges(plan).without_causes());
-    let report = run.bare_report();
+    let report = run.assess();
 
     // A fault counts only if it took effect.
     let mut reached = Feature::points_of(plan, &run.judges, &report);

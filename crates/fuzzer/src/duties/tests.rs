@@ -38,7 +38,7 @@ fn the_scenario_of_a_duty_passes_also_if_its_run_goes_another_way() {
         for seed in [duty.seed, duty.seed + 1] {
             let found = Some(Found { version: "0.1.6".into(), seed, digest: 0 });
             let plan = Plan { seed, found, ..duty.clone() };
-            let report = Run::new(&plan).without_digest().judge().bare_report();
+            let report = Run::new(&plan).without_digest().judge().assess();
             assert_eq!(report.verdict, RunVerdict::Pass, "{:?}\n{}", report.reason(), scenario::write(&plan));
 
             if report.expectations.iter().any(|expected| expected.verdict == Judgement::Waived) {
@@ -59,6 +59,6 @@ fn a_member_that_can_catch_up_from_the_log_owes_no_snapshot() {
 
     for (kept_bytes, wanted) in [(0, Judgement::Held), (1 << 20, Judgement::Waived)] {
         duty.cluster.raft.quirks.trailing_bytes = Some(kept_bytes);
-        assert_eq!(Run::new(&duty).judge().bare_report().expectations[0].verdict, wanted);
+        assert_eq!(Run::new(&duty).judge().assess().expectations[0].verdict, wanted);
     }
 }

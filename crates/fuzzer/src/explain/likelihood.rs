@@ -6,13 +6,13 @@
 //! one event is left in it.
 
 use crate::run::beginning::Beginning;
-use crate::run::judged::{self, JudgedRun};
+use crate::run::judged::{JudgedRun, Run};
 use crate::run::one::{Options, watch};
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::{Assessment, Judges};
 
 /// Number of parts into which the events are divided at first.
 const PARTS: usize = 6;
@@ -60,11 +60,11 @@ impl Likelihood {
 
     /// The curve for a run of this plan, from at most `runs` whole runs. `None` if it has not failed, or if
     /// they are too few.
-    pub fn of(plan: &Plan, report: &Report, runs: u64) -> Option<Self> {
+    pub fn of(plan: &Plan, report: &Assessment, runs: u64) -> Option<Self> {
         if plan.expectations.iter().any(|expectation| matches!(expectation, Expectation::Violates(_))) {
             // A violation that the scenario expects was decided at some time too.
             let plan = Plan { expectations: Vec::new(), ..plan.clone() };
-            return Self::of(&plan, &judged::report(&plan), runs);
+            return Self::of(&plan, &Run::new(&plan).judge().assess(), runs);
         }
         if report.panicked.is_some() || report.livelock.is_some() {
             return None;
@@ -195,7 +195,7 @@ fn fails(plan: &Plan, beginning: &Beginning<'_, Judges>, luck: u32, until: Time,
     }
 
     let options = Options { until: Some(until), ..Options::default() };
-    let report = JudgedRun::new(plan, judges, ended, &options).report();
+    let report = JudgedRun::new(plan, judges, ended, &options).assess();
     Failure::of(&report).is_some_and(|other| other.signature == failure.signature)
 }
 

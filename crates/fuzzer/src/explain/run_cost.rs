@@ -1,7 +1,7 @@
 //! What a run costs, as a count that is the same on every machine.
 
 use squall_core::plan::{Expectation, Implementation, Plan};
-use squall_judges::report::{Counters, Report};
+use squall_judges::report::{Assessment, Counters};
 use squall_language::adapters;
 
 /// The usual number of records for one event.
@@ -29,7 +29,7 @@ const EVENTS_PER_FAULT: u64 = 20;
 const BYTES_PER_EVENT: u64 = 512;
 
 /// The cost of the run of this report, in usual events.
-pub fn weighted_events(plan: &Plan, report: &Report) -> u64 {
+pub fn weighted_events(plan: &Plan, report: &Assessment) -> u64 {
     let end = report.simulated.nanos();
     let lengths =
         report.faults.iter().filter_map(|fault| fault.to_ns.unwrap_or(end).checked_sub(fault.from_ns?));
@@ -82,7 +82,7 @@ mod tests {
         let text = r#"(format: 1, name: "blobs", duration: "1s", cluster: (voters: 3),
             clients: (count: 1, arrival: OpenLoop(rate: 20), value_bytes: "128KiB"))"#;
         let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
-        let report = crate::run::judged::report(&plan);
+        let report = crate::run::judged::Run::new(&plan).judge().assess();
         assert!(weighted_events(&plan, &report) > 10 * report.events);
     }
 
@@ -94,7 +94,7 @@ mod tests {
                     for: Constant("{length}"), do: Starve(kind: Heartbeats, to: Node(1)))])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-            let report = crate::run::judged::report(&plan);
+            let report = crate::run::judged::Run::new(&plan).judge().assess();
             let of_events = weighted_events(&plan, &report) - report.faults.len() as u64 * EVENTS_PER_FAULT;
             of_events / cost_of_run(&plan, &report.counters).max(report.events)
         };

@@ -26,7 +26,7 @@ use squall_core::plan::{Expectation, Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 use squall_judges::report::format::short;
-use squall_judges::report::{Coverage, Feature, Judges, Livelock, Point, Report, RunVerdict};
+use squall_judges::report::{Assessment, Coverage, Feature, Judges, Livelock, Point, RunVerdict};
 use squall_language::adapters::Unexpressed;
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
@@ -57,9 +57,6 @@ pub struct Hunt<'a> {
     pub events: Option<NonZeroU64>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
-    /// Whether the reports of runs have their outages, lags and the causes of elections, which take time. By
-    /// default they do.
-    pub has_blame: bool,
     /// The time within which a leader is owed once the faults are over. By default it follows from the
     /// timers.
     pub recover_within: Option<Duration>,
@@ -82,7 +79,7 @@ pub struct RandomRun {
     pub plan: Plan,
     /// Its report. If the run failed, the plan as a scenario gives the same run. One that passed may have
     /// ended before its plan does.
-    pub report: Report,
+    pub report: Assessment,
     /// What was drawn, but the implementation does not support.
     pub left_out: Vec<Unexpressed>,
     /// Its coverage, if recorded.
@@ -102,7 +99,6 @@ impl<'a> Hunt<'a> {
             strategy,
             events: None,
             has_coverage: false,
-            has_blame: true,
             recover_within: profile.recover_within,
             series,
         }
@@ -237,7 +233,7 @@ impl<'a> Hunt<'a> {
     }
 
     /// Whether a first attempt has reached its limit of events, although it may be a busy run and no flood.
-    fn needs_more_events(&self, plan: &Plan, report: &Report) -> bool {
+    fn needs_more_events(&self, plan: &Plan, report: &Assessment) -> bool {
         let has_reached_limit = self.events.is_none() && matches!(report.livelock, Some(Livelock::Events(_)));
         if !has_reached_limit || is_flood(plan, report.simulated) {
             return false;
@@ -256,12 +252,7 @@ impl<'a> Hunt<'a> {
     }
 
     fn judges(&self, plan: &Plan) -> Judges {
-        let judges = Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan));
-        if self.has_blame { judges } else { judges.without_causes() }
-    }
-
-    fn report(&self, run: &JudgedRun<'_>) -> Report {
-        if self.has_blame { run.report() } else { run.bare_report() }
+        Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan)).without_causes()
     }
 
     /// Runs a plan to its end.
@@ -288,7 +279,7 @@ impl<'a> Hunt<'a> {
             (run.judge_with(judges), None)
         };
 
-        let report = self.report(&run);
+        let report = run.assess();
         let effects = Feature::points_of(&plan, &run.judges, &report);
         let unjudged = Unjudged::by(&run.judges, &plan);
         (RandomRun { plan, report, left_out, coverage, effects, unjudged }, probes)
@@ -402,7 +393,7 @@ impl<'a> Hunt<'a> {
         // hold.
         judged.outcome.cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
-        let report = self.report(&judged);
+        let report = judged.assess();
         if let Some(((learner, choice), situations)) = chosen_by.zip(scout.situations) {
             learner.learn(choice, situations, scout.probes.faults.clone(), &report);
         }

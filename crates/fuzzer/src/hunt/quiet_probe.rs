@@ -9,19 +9,19 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::Time;
 use squall_core::trace::{Body, Note, Observer, Record, Stimulus};
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::{Assessment, Judges};
 
 /// The report of a probe, if it fails.
-pub(crate) fn failure(probe: &Plan) -> Option<Report> {
+pub(crate) fn failure(probe: &Plan) -> Option<Assessment> {
     let mut watched = Watched::new(probe)?;
     let ended = watch_without_digest(probe, &mut watched);
     if watched.is_done() {
         return None;
     }
-    Failure::of(&JudgedRun::new(probe, watched.judges, ended, &Options::default()).bare_report())?;
+    Failure::of(&JudgedRun::new(probe, watched.judges, ended, &Options::default()).assess())?;
 
     // Nearly all probes pass, so only now are the digest and the causes worth their time.
-    Some(Run::new(probe).judge_with(Judges::new(probe)).report())
+    Some(Run::new(probe).judge_with(Judges::new(probe)).assess())
 }
 
 /// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.

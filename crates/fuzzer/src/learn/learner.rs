@@ -17,7 +17,7 @@ use crate::script::resolve::Resolver;
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::rng::Stream;
-use squall_judges::report::Report;
+use squall_judges::report::Assessment;
 use squall_language::adapters::Unexpressed;
 use std::cmp::Reverse;
 
@@ -135,7 +135,7 @@ impl Learner {
         choice: Choice,
         situations: Situations,
         faults: Resolver,
-        report: &Report,
+        report: &Assessment,
     ) {
         let reached = situations.into_reached();
         let place = choice.corpus;

@@ -16,7 +16,7 @@ use crate::common_values::LONGEST;
 use crate::timers::Timers;
 use squall_core::plan::{Expectation, Moment, Plan, Span};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::report::{Assessment, Judgement, RunVerdict};
 
 pub(crate) use super::exemptions::Exemption;
 pub(crate) use super::recovery_bounds::{Tested, USUAL_BOUND};
@@ -110,7 +110,7 @@ impl Recovery {
     /// and returns true.
     ///
     /// A run that has failed for good loses its provisional expectations, in both the plan and the report.
-    pub(crate) fn goes_on(&self, plan: &mut Plan, report: &mut Report) -> bool {
+    pub(crate) fn goes_on(&self, plan: &mut Plan, report: &mut Assessment) -> bool {
         let calm = calm(plan);
         let is_final = |expectation: &Expectation| self.pending_bound(expectation, calm).is_none();
 

@@ -12,7 +12,7 @@ use crate::shrink::remove::{drop_events_after_end, drop_recovery};
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::Report;
+use squall_judges::report::Assessment;
 use squall_language::adapters::command_in;
 
 /// How long a finding goes on after its failure.
@@ -24,17 +24,18 @@ pub(crate) fn applies_to(plan: &Plan) -> bool {
 }
 
 /// A scenario that ends just after the plan has broken a rule, with its report.
-pub(crate) fn finding(plan: &Plan, failure: &Failure) -> (Plan, Report) {
+pub(crate) fn finding(plan: &Plan, failure: &Failure) -> (Plan, Assessment) {
     let with_report = |plan: Plan| {
-        let report = Run::new(&plan).judge().report();
+        let report = Run::new(&plan).judge().assess();
         (plan, report)
     };
     let short = script_until(plan, failure.at + AFTERMATH).map(with_report);
 
     // Some rules are judged later than the time that they name, and need the whole run. But the short one may
     // fail by another rule, since harm in its aftermath outweighs a wrong step.
-    let breaks_rule =
-        |(_, report): &(Plan, Report)| Failure::of(report).is_some_and(|it| it.signature.rule().is_some());
+    let breaks_rule = |(_, report): &(Plan, Assessment)| {
+        Failure::of(report).is_some_and(|it| it.signature.rule().is_some())
+    };
     short
         .filter(breaks_rule)
         .unwrap_or_else(|| with_report(Plan { expectations: Vec::new(), ..plan.clone() }))

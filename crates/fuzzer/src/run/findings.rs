@@ -5,14 +5,16 @@ use crate::script::resolve::Resolver;
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::{Assessment, Evidence, Judges};
 use squall_language::scenario::{self, Errors};
 
 /// A judged run with its script.
 #[derive(Debug)]
 pub struct Finding {
-    /// The report.
-    pub report: Report,
+    /// The verdict.
+    pub report: Assessment,
+    /// The last records before the first violation.
+    pub evidence: Option<Evidence>,
     /// The failure; `None` if it did not fail.
     pub failure: Option<Failure>,
     /// The same run as a script.
@@ -23,8 +25,8 @@ pub struct Finding {
 pub fn find(plan: &Plan) -> Finding {
     let mut resolver = Resolver::default();
     let run = Run::new(plan).observed_by(&mut resolver).judge_with(Judges::new(plan));
-    let report = run.with_evidence().report();
-    Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
+    let (report, evidence) = (run.assess(), run.evidence());
+    Finding { failure: Failure::of(&report), report, evidence, script: resolver.script(plan, plan.seed) }
 }
 
 /// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::shrink::search::Shrink). Only a
@@ -34,15 +36,15 @@ pub fn attempt(plan: &Plan) -> Trial {
     judged_attempt(plan).0
 }
 
-/// [`attempt`], with the judges of the run and its bare report, which has no digest.
-pub(crate) fn judged_attempt(plan: &Plan) -> (Trial, Report, Judges) {
+/// [`attempt`], with the judges of the run and its assessment, which has no digest.
+pub(crate) fn judged_attempt(plan: &Plan) -> (Trial, Assessment, Judges) {
     // A run with expectations is long, and likely to fail again: a second run would cost more than observing
     // the first.
     let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
     let judges = Judges::new(plan).stopping_at_violation(true);
     let run = Run::new(plan).without_digest();
     let run = run.maybe_observed_by(resolver.as_mut()).judge_with(judges);
-    let report = run.bare_report();
+    let report = run.assess();
 
     let failed = Failure::of(&report).filter(|_| is_scenario(plan));
     let failed = failed

@@ -80,7 +80,7 @@ mod tests {
             panicked: Some(format!("{}: n1 works too much", Outcome::AT_LIMIT)),
             ..Outcome::default()
         };
-        Report::new(&plan, &judges, settle(outcome, &plan, &judges))
+        Report::new(&plan, &judges, &settle(outcome, &plan, &judges))
     }
 
     #[test]

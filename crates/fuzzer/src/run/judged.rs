@@ -1,25 +1,20 @@
 //! The way from a plan to its report: a [`Run`], and then a [`JudgedRun`].
 
 use super::impossible_effects;
-use super::one::{Options, evidence, extend, outcome, run_until_decided, run_with_judges};
+use super::one::{Options, evidence, lost_writes, outcome, run_until_decided, run_with_judges};
 use super::panics::Panicked;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::Observer;
 use squall_core::world::End;
-use squall_judges::report::{Evidence, ExtendedReport, Judges, Outcome, Report};
+use squall_judges::report::{Assessment, Evidence, Inquiries, Judges, Outcome, Report};
 use squall_language::adapters::{self, SharedSoftware};
 use squall_language::scenario::{self, Errors};
 use std::borrow::Cow;
 
 /// Runs a plan and returns its report, as that of one seed among many.
 pub fn report(plan: &Plan) -> Report {
-    Run::new(plan).judge_with(Judges::new(plan)).with_evidence().report()
-}
-
-/// The same with lost writes and groups of clients.
-pub fn extended_report(plan: &Plan) -> ExtendedReport {
-    Run::new(plan).judge_with(Judges::new(plan)).with_evidence().extended_report()
+    Run::new(plan).judge_with(Judges::new(plan)).report()
 }
 
 /// Builds one run of a scenario. [`Run::judge`] simulates it.
@@ -103,14 +98,7 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 }
 
-/// A finished run. Ask it for as much of a report as you need, because each part costs time:
-///
-/// | Method | Adds | Cost |
-/// |---|---|---|
-/// | [`JudgedRun::bare_report`] | the verdict and the figures | |
-/// | [`JudgedRun::report`] | outages and lags | the search for blame |
-/// | [`JudgedRun::extended_report`] | all blame, slow periods, lost writes | a run, if writes may be lost |
-/// | [`JudgedRun::with_evidence`] | the records before a broken rule | a run, if a rule was broken |
+/// A finished run, which [`Run::judge`] returns. [`JudgedRun::report`] tells all that it showed.
 pub struct JudgedRun<'plan> {
     /// The judges, which have seen the whole run.
     pub judges: Judges,
@@ -119,7 +107,6 @@ pub struct JudgedRun<'plan> {
     plan: Cow<'plan, Plan>,
     /// The options with which the run is repeated.
     options: Options,
-    evidence: Option<Evidence>,
     /// Whether no other run can test what this one has missed.
     is_alone: bool,
 }
@@ -171,42 +158,36 @@ impl<'plan> JudgedRun<'plan> {
         options: &Options,
     ) -> Self {
         let outcome = impossible_effects::settle(outcome(&plan, ended, options), &plan, &judges);
-        Self { judges, outcome, plan, options: options.again(), evidence: None, is_alone: false }
+        Self { judges, outcome, plan, options: options.again(), is_alone: false }
     }
 
-    /// Adds the last records before the first violation to all reports. If there was a violation, the run is
-    /// repeated up to there.
-    #[must_use]
-    pub fn with_evidence(mut self) -> Self {
-        self.evidence = evidence(&self.plan, &self.judges, &self.options);
-        self
-    }
-
-    /// The report without outages and lags. No verdict depends on these.
-    pub fn bare_report(&self) -> Report {
-        self.completed(Report::without_periods(&self.plan, &self.judges, self.outcome.clone()))
-    }
-
-    /// The report with outages and lags, each of which names its cause.
+    /// Everything that the run showed: its verdict, its figures, and the blame for each outage.
+    ///
+    /// If a safety rule was broken, or a fault may have destroyed data, this simulates the run again to
+    /// collect the evidence and to count the lost writes. So keep the report instead of asking twice.
     pub fn report(&self) -> Report {
-        self.completed(Report::new(&self.plan, &self.judges, self.outcome.clone()))
+        self.report_from(self.assess(), Inquiries::default())
     }
 
-    fn completed(&self, mut report: Report) -> Report {
-        report.evidence.clone_from(&self.evidence);
+    /// The verdict alone, which is much cheaper than a report. For programs that make thousands of runs.
+    pub fn assess(&self) -> Assessment {
+        let mut assessed = Assessment::new(&self.plan, &self.judges, &self.outcome);
         if self.is_alone {
-            report.judge_alone();
+            assessed.judge_alone();
         }
-        report
+        assessed
     }
 
-    /// The report with all further facts. If writes may have been lost, the run is repeated to count them.
-    pub fn extended_report(&self) -> ExtendedReport {
-        self.extend(self.bare_report())
+    /// The report for a caller that has assessed the run, and has made inquiries of its own. This adds the
+    /// evidence and the lost writes to them.
+    pub fn report_from(&self, assessed: Assessment, inquiries: Inquiries) -> Report {
+        let lost_writes = lost_writes(&self.plan, &assessed, &self.judges, &self.options);
+        let inquiries = Inquiries { evidence: self.evidence(), lost_writes, ..inquiries };
+        Report::assemble(&self.plan, &self.judges, &self.outcome, assessed, inquiries)
     }
 
-    /// [`Self::extended_report`] from a bare report of this run, which the caller has added to.
-    pub fn extend(&self, report: Report) -> ExtendedReport {
-        extend(report, &self.plan, &self.judges, &self.options)
+    /// The last records before the first violation, for which the run is repeated up to there.
+    pub(crate) fn evidence(&self) -> Option<Evidence> {
+        evidence(&self.plan, &self.judges, &self.options)
     }
 }

@@ -13,8 +13,7 @@ use squall_core::trace::{
 };
 use squall_core::world::{End, View, World};
 use squall_judges::report::{
-    Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
-    WriteAudit,
+    Assessment, Evidence, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, WriteAudit,
 };
 use squall_language::adapters;
 use std::num::NonZeroU64;
@@ -177,23 +176,21 @@ pub(crate) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Optio
     }
 }
 
-/// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these
-/// options.
-pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
-    let lost = lost_writes(plan, &report, judges, options);
-    ExtendedReport::new(report, plan, judges, lost)
-}
-
 /// The acknowledged writes that a run with these options lost. If there may be any and its judges have not
 /// counted them, the run is made once more.
-fn lost_writes(plan: &Plan, report: &Report, judges: &Judges, options: &Options) -> Option<LostWrites> {
+pub(super) fn lost_writes(
+    plan: &Plan,
+    run: &Assessment,
+    judges: &Judges,
+    options: &Options,
+) -> Option<LostWrites> {
     if let Some(audit) = judges.audit() {
         return audit.lost(judges.view());
     }
-    if report.nondeterminism.is_some() || !report.may_have_lost_writes() {
+    if run.nondeterminism.is_some() || !run.may_have_lost_writes() {
         return None;
     }
-    let mut audit = WriteAudit::new(plan, report.counters.records);
+    let mut audit = WriteAudit::new(plan, run.counters.records);
     // If the world panics, the records up to the panic still count.
     let _ = watch(plan, plan.seed, &mut audit, &options.again());
     audit.lost(judges.view())

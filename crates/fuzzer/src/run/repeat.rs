@@ -6,7 +6,7 @@ use super::one::{Options, watch};
 use crate::shrink::signature::{Failure, Signature};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Observer, Record};
-use squall_judges::report::{Judges, Report, RunVerdict};
+use squall_judges::report::{Assessment, Judges, RunVerdict};
 use std::sync::mpsc::{SyncSender, sync_channel};
 
 /// Runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.
@@ -28,11 +28,11 @@ pub const fn is_repeated(number: u64, seed: u64) -> bool {
 ///
 /// A run of Squall's own Raft that passes is not repeated: Squall's tests show that it is deterministic.
 pub fn repeat(
-    mut report: Report,
+    mut report: Assessment,
     plan: &Plan,
     (is_chosen, fail_fast): (bool, bool),
     options: &(dyn Fn() -> Options + Sync),
-) -> Report {
+) -> Assessment {
     let has_failed = Failure::of(&report).is_some();
     if !has_failed && (!is_chosen || is_deterministic(plan, &options())) {
         return report;
@@ -61,7 +61,7 @@ pub fn repeat(
 ///
 /// Such a rule is no part of the records. It may depend on a clock or on other runs, and break only
 /// sometimes.
-pub(crate) fn keep_own_violation(first: Report, again: &mut Report) {
+pub(crate) fn keep_own_violation(first: Assessment, again: &mut Assessment) {
     let is_own_rule =
         |signature: Signature| signature.rule().is_some() && !matches!(signature, Signature::Safety(_));
     if Signature::of(again).is_none() && Signature::of(&first).is_some_and(is_own_rule) {

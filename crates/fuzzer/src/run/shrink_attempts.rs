@@ -17,8 +17,7 @@ use crate::shrink::search::Trial;
 use crate::shrink::signature::Signature;
 use squall_core::plan::{Expectation, Implementation, Plan};
 use squall_core::replica::Reads;
-use squall_core::time::Time;
-use squall_judges::report::{Judgement, Judges, Report};
+use squall_judges::report::{Assessment, Judgement, Judges};
 
 /// Number of seeds for the control runs with Squall's Raft. One may pass by luck.
 const CONTROL_SEEDS: u64 = 3;
@@ -45,7 +44,7 @@ pub fn attempts_like(script: &Plan) -> impl FnMut(&Plan) -> Trial + use<> {
 }
 
 /// Whether a run fails by a rule that it has violated, and not just put at risk.
-fn does_harm(report: &Report, judges: &mut Judges) -> bool {
+fn does_harm(report: &Assessment, judges: &mut Judges) -> bool {
     let Some(Signature::Safety(rule)) = Signature::of(report) else { return false };
     judges.checkers_mut().mistake(rule.name()).is_some_and(|mistake| mistake.does_harm())
 }
@@ -92,7 +91,7 @@ impl Features {
 
 impl Original {
     /// `None` if the script fails otherwise, or not at all.
-    fn new(script: &Plan, report: &Report, judges: &Judges) -> Option<Self> {
+    fn new(script: &Plan, report: &Assessment, judges: &Judges) -> Option<Self> {
         let signature = Signature::of(report)?;
         let expectation = report
             .expectations
@@ -148,8 +147,8 @@ impl Original {
     }
 }
 
-fn likeness(plan: &Plan, report: &Report, judges: &Judges, expectation: Expectation) -> Option<Likeness> {
-    Some(Likeness::new(plan, report, expectation, judges.shortfall(Time::ZERO + report.simulated)?))
+fn likeness(plan: &Plan, report: &Assessment, judges: &Judges, expectation: Expectation) -> Option<Likeness> {
+    Some(Likeness::new(plan, report, expectation, judges.shortfall(report)?))
 }
 
 /// Further runs of a plan that fails an expectation.
@@ -197,7 +196,7 @@ impl Runs<'_> {
     /// The verdict on the expectation in a control run.
     fn verdict(&mut self, plan: Plan) -> Option<Judgement> {
         let plan = Plan { expectations: vec![self.expectation], ..plan };
-        let report = Run::new(&plan).without_digest().judge().bare_report();
+        let report = Run::new(&plan).without_digest().judge().assess();
         self.events += report.events;
         report.expectations.first().map(|expected| expected.verdict)
     }

@@ -5,7 +5,7 @@ use squall_core::check::Verdict;
 use squall_core::collections::SortedMap;
 use squall_core::plan::Plan;
 use squall_core::trace::{Body, Record};
-use squall_judges::report::{Judgement, Report};
+use squall_judges::report::{Assessment, Evidence, Judgement};
 
 /// The beginning of every such file.
 pub const BEGINNING: &str = "// Shrunk from ";
@@ -66,7 +66,13 @@ fn counted(count: usize, what: &str) -> String {
 }
 
 /// The comment at the beginning of a file: where the scenario comes from, how it fails, and the causes.
-pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kind: Names<'_>) -> String {
+pub fn head(
+    from: &str,
+    plan: &Plan,
+    signature: &Signature,
+    (report, evidence): (&Assessment, Option<&Evidence>),
+    kind: Names<'_>,
+) -> String {
     let mut lines = vec![
         format!("{}{from} with seed {}.", BEGINNING.trim_start_matches("// "), plan.seed),
         format!("It fails by: {signature}."),
@@ -85,8 +91,8 @@ pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kin
     }
     lines.push(format!("version: {}", env!("CARGO_PKG_VERSION")));
     lines.push(format!("digest: {}", report.digest));
-    lines.extend(report.implementation.guest_package().map(|package| format!("by: {package}")));
-    if let (Some(evidence), Some(_)) = (&report.evidence, signature.rule()) {
+    lines.extend(plan.cluster.implementation.guest_package().map(|package| format!("by: {package}")));
+    if let (Some(evidence), Some(_)) = (evidence, signature.rule()) {
         lines.push(String::new());
         lines.push("Chain of causes:".to_owned());
         let led = evidence.records.iter().filter(|record| evidence.chain.contains(&record.id));
@@ -130,7 +136,7 @@ pub fn cuts(from: &Plan, to: &Plan) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::{judged, message_kinds};
+    use crate::run::message_kinds;
     use squall_core::property::Property;
     use squall_core::time::Duration;
     use squall_language::scenario;
@@ -138,10 +144,11 @@ mod tests {
     #[test]
     fn every_line_of_a_head_is_a_comment() {
         let (plan, _) = scenario::read(squall_scenarios::script("local-read")).expect("a scenario");
-        let report = judged::report(&plan);
+        let found = crate::runner::find(&plan);
+        let failed = (&found.report, found.evidence.as_ref());
         let signature = Signature::Safety(Property::Linearizability);
         let head =
-            head("x.ron", &plan, &signature, &report, &|kind| message_kinds::kind_name(kind).to_owned());
+            head("x.ron", &plan, &signature, failed, &|kind| message_kinds::kind_name(kind).to_owned());
         assert!(head.contains("\n// operation "), "the evidence has several lines:\n{head}");
         assert!(head.lines().all(|line| line.starts_with("//")), "{head}");
         assert_eq!(scenario::read(&(head + &scenario::write(&plan))).expect("a scenario").0, plan);

@@ -60,7 +60,7 @@ pub fn judged_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
 
 /// The verdict on the safety of a run, or that it missed its faults, and the first rule that it broke.
 fn safety(run: &JudgedRun<'_>) -> (RunVerdict, Option<&'static str>) {
-    let report = run.bare_report();
+    let report = run.assess();
 
     // A study has no goal, and a run without a leader is a result like any other.
     let is_undecided =

@@ -22,7 +22,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Observer, Record};
-use squall_judges::report::{Cause, FaultSpan, Metrics, Report, Shortfall};
+use squall_judges::report::{Assessment, Cause, Election, FaultSpan, Metrics, Shortfall};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -68,7 +68,12 @@ pub(crate) struct Likeness {
 }
 
 impl Likeness {
-    pub(crate) fn new(plan: &Plan, report: &Report, expectation: Expectation, shortfall: Shortfall) -> Self {
+    pub(crate) fn new(
+        plan: &Plan,
+        report: &Assessment,
+        expectation: Expectation,
+        shortfall: Shortfall,
+    ) -> Self {
         let (from, to) = shortfall.period;
         let (least_timeout, longest_timeout) = plan.cluster.raft.election_timeout;
         let lately = Time::from_nanos(from.nanos().saturating_sub(least_timeout.nanos()));
@@ -90,7 +95,9 @@ impl Likeness {
             recent: faults(lately..to, end),
             older: faults(from..to, lately),
             all_faults: faults(Time::ZERO..end, end),
-            ever_lacks_quorum: report.causes().iter().any(|(cause, _)| lacks_quorum(*cause)),
+            ever_lacks_quorum: Election::time_by_cause(&report.elections)
+                .iter()
+                .any(|(cause, _)| lacks_quorum(*cause)),
             ends_without_leader: report.elections.last().is_some_and(|last| last.leader.is_none()),
             voters: plan.cluster.voters,
             longest_timeout,
@@ -228,7 +235,7 @@ const fn lacks_quorum(cause: Cause) -> bool {
 
 /// The kinds of the faults that were active in `period` or began at its very end, without those that began
 /// after `begun_by`. `nodes` is the size of the cluster.
-fn faults(report: &Report, nodes: u32, period: Range<Time>, begun_by: Time) -> Faults {
+fn faults(report: &Assessment, nodes: u32, period: Range<Time>, begun_by: Time) -> Faults {
     let from = period.start.nanos();
     let latest_begin = period.end.min(begun_by).nanos();
 

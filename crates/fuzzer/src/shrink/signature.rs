@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use squall_core::check::{Verdict, Violation};
 use squall_core::property::Property;
 use squall_core::time::Time;
-use squall_judges::report::{Expected, FaultSpan, Judgement, Report, RunVerdict};
+use squall_judges::report::{Assessment, Expected, FaultSpan, Judgement, RunVerdict};
 use std::fmt;
 
 /// The kind of a failure. Two runs with the same signature are taken to have failed for the same reason.
@@ -49,7 +49,7 @@ impl Signature {
     }
 
     /// The signature of a run; `None` if it did not fail.
-    pub fn of(report: &Report) -> Option<Self> {
+    pub fn of(report: &Assessment) -> Option<Self> {
         match report.verdict {
             RunVerdict::Pass | RunVerdict::Vacuous | RunVerdict::Undecided | RunVerdict::Nondeterminism => {
                 None
@@ -121,7 +121,7 @@ pub struct Failure {
 
 impl Failure {
     /// The failure of a run; `None` if it did not fail.
-    pub fn of(report: &Report) -> Option<Self> {
+    pub fn of(report: &Assessment) -> Option<Self> {
         let signature = Signature::of(report)?;
 
         // Only a broken rule has a time of its own. Other failures show when the run ends.
@@ -159,7 +159,7 @@ fn failed_step(signature: &str) -> Option<&str> {
 
 /// The first violation that fails the run, which an expected or waived one does not. If there are several at
 /// one record, the first in the order of properties.
-fn first_violation(report: &Report) -> Option<(&Violation, Signature)> {
+fn first_violation(report: &Assessment) -> Option<(&Violation, Signature)> {
     let violated = report.checks.iter().filter_map(|check| match &check.verdict {
         Verdict::Violated(violation) if report.excuse(check).is_none() => {
             Some((violation, Signature::of_rule(check.name)))

@@ -43,6 +43,7 @@ mod fixtures;
 mod handovers;
 mod history;
 mod inquiry;
+pub(crate) mod lag;
 mod moment;
 pub(crate) mod outage;
 mod paths;
@@ -65,6 +66,7 @@ pub(crate) use run::{Blamed, Run};
 
 use evidence::Evidence;
 use period::Period;
+use serde::{Serialize, Serializer};
 use squall_core::ids::{NodeId, RecordId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Origin, Setting};
@@ -139,6 +141,16 @@ impl Blame {
         self.shares.iter().filter_map(Share::fault)
     }
 
+    /// The names of those faults: their ids, or their places in the scenario.
+    pub fn fault_names(&self) -> Vec<&str> {
+        self.faults().map(|fault| fault.name.as_str()).collect()
+    }
+
+    /// The name of the fault with the greatest share; none if no fault is blamed.
+    pub fn main_fault(&self) -> Option<&str> {
+        self.faults().next().map(|fault| fault.name.as_str())
+    }
+
     /// Whether messages queued for a node or a link in most of the period, although no fault held them up
     /// any longer. The load itself then kept the queue full.
     pub fn has_lasting_overload(&self) -> bool {
@@ -153,14 +165,14 @@ impl Blame {
         })
     }
 
+    /// Writes only the name of the main fault. The JSON of a run has the whole blame beside it.
+    fn serialize_main_fault<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.main_fault().serialize(serializer)
+    }
+
     /// Whether this setting has a share.
     fn blames(&self, setting: Setting) -> bool {
         self.shares.iter().any(|share| share.source == Source::Setting(setting))
-    }
-
-    /// The name of the fault with the greatest share.
-    fn first_fault(&self) -> Option<String> {
-        self.faults().next().map(|fault| fault.name.clone())
     }
 }
 

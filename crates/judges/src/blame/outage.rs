@@ -1,6 +1,7 @@
 //! The phases that get a blame: periods without an effective leader, and those under a leader that
 //! `measure/phases` finds. The modules of `blame` call them outages.
 
+use super::Blame;
 use serde::{Serialize, Serializer};
 use squall_core::ids::NodeId;
 use squall_core::time::{Duration, Time};
@@ -9,7 +10,11 @@ use squall_core::time::{Duration, Time};
 ///
 /// Reports call it a *phase*. One [`ClientOutage`](crate::report::ClientOutage) may have several.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
 pub struct Outage {
+    /// Its place among the outages of its run, from 0.
+    #[serde(skip)]
+    pub place: usize,
     /// When it began.
     #[serde(rename = "from_ns")]
     pub from: Time,
@@ -20,14 +25,14 @@ pub struct Outage {
     pub leader: Option<NodeId>,
     /// The reason, as a sentence without its full stop.
     pub why: String,
-    /// The fault with the greatest share of the blame, by its id or its place in the scenario; none if no
-    /// fault is blamed. [`ExtendedReport::blames`](crate::report::ExtendedReport::blames) has all of them.
-    pub fault: Option<String>,
+    /// The faults and settings that are to blame.
+    #[serde(rename = "fault", serialize_with = "Blame::serialize_main_fault")]
+    pub blame: Blame,
 }
 
 impl Outage {
     /// When it ended.
-    pub(super) fn end(&self) -> Time {
+    pub fn end(&self) -> Time {
         self.from + self.length
     }
 }

@@ -6,6 +6,7 @@
 use super::Blame;
 use super::evidence::Evidence;
 use super::history::History;
+use super::lag::Lag;
 use super::outage::Outage;
 use super::period::Period;
 use super::questions::{self, Past, Service};
@@ -13,7 +14,7 @@ use super::slow_period::SlowPeriod;
 use crate::measure::adapter_omissions::Omission;
 use crate::measure::elections::Election;
 use crate::measure::faults::FaultSpan;
-use crate::measure::lags::Lag;
+use crate::measure::lags::LagSpan;
 use crate::measure::leadership::Leadership;
 use crate::measure::metrics::Metrics;
 use crate::measure::phases::LedPhase;
@@ -26,8 +27,8 @@ use squall_core::trace::ActionKind;
 /// The outages, lags and slow periods of a run, each with its blame.
 #[derive(Debug, Default)]
 pub(crate) struct Blamed {
-    pub(crate) outages: Vec<(Outage, Blame)>,
-    pub(crate) lags: Vec<(Lag, Blame)>,
+    pub(crate) outages: Vec<Outage>,
+    pub(crate) lags: Vec<Lag>,
     pub(crate) slow_periods: Vec<SlowPeriod>,
 }
 
@@ -46,47 +47,34 @@ pub(crate) struct Run<'a> {
 }
 
 impl Run<'_> {
-    /// All outages and lags in the order in which they began, and on request the slow periods.
-    pub(crate) fn blamed(&self, with_slow_periods: bool) -> Blamed {
+    /// All outages, lags and slow periods, each kind in the order in which they began.
+    pub(crate) fn blamed(&self) -> Blamed {
         let history = History::new(self.plan, self.metrics, self.faults, self.leaderships);
 
-        let lags = self.lags(&history);
-        let mut lag_evidence = Vec::new();
-        for (lag, blame) in &lags {
-            lag_evidence.extend(questions::lag_as_evidence(lag, blame));
+        let (mut lags, mut lag_evidence) = (Vec::new(), Vec::new());
+        for span in self.lag_spans() {
+            let blame = history.blame_lag(&span, self.end);
+            lag_evidence.extend(questions::lag_as_evidence(&span, &blame));
+            lags.push(Lag::new(&span, history.why_behind(&span, &blame), blame));
         }
 
         let outages = self.outages(&history, &lag_evidence);
-        let slow_periods = if with_slow_periods {
-            self.slow_periods(&history, Past { outages: &outages, lags: &lag_evidence })
-        } else {
-            Vec::new()
-        };
-
+        let slow_periods = self.slow_periods(&history, Past { outages: &outages, lags: &lag_evidence });
         Blamed { outages, lags, slow_periods }
     }
 
-    /// The lags of all members, each with its blame.
-    fn lags(&self, history: &History<'_>) -> Vec<(Lag, Blame)> {
-        let mut lags = Vec::new();
-        for mut lag in self.metrics.lags(self.end) {
-            if self.only_seems_to_lag(&lag) {
-                continue;
-            }
-
-            let blame = history.blame_lag(&lag, self.end);
-            lag.why = history.why_behind(&lag, &blame);
-            lag.fault = blame.first_fault();
-            lags.push((lag, blame));
-        }
-        lags
+    /// The periods in which members lagged.
+    pub(crate) fn lag_spans(&self) -> Vec<LagSpan> {
+        let mut spans = self.metrics.lags(self.end);
+        spans.retain(|span| !self.only_seems_to_lag(span));
+        spans
     }
 
     /// Whether a node only seems to lag, because it leads a cluster of its own.
     ///
     /// The fault `ForceVoters` can split a node off as a new cluster. The old cluster may have committed more
     /// entries, but the node is not waiting for these.
-    fn only_seems_to_lag(&self, lag: &Lag) -> bool {
+    fn only_seems_to_lag(&self, lag: &LagSpan) -> bool {
         let was_hit_by =
             |action| self.faults.iter().any(|fault| fault.action == action && fault.nodes.contains(lag.node));
         if !was_hit_by(ActionKind::ForceVoters) {
@@ -106,7 +94,7 @@ impl Run<'_> {
 
     /// The outages with and without a leader in order of time, each with its blame. `lags` is the evidence
     /// that members were behind.
-    fn outages(&self, history: &History<'_>, lags: &[Evidence]) -> Vec<(Outage, Blame)> {
+    fn outages(&self, history: &History<'_>, lags: &[Evidence]) -> Vec<Outage> {
         let clients: Vec<ClientId> = (1..=history.client_count()).map(ClientId).collect();
         let mut led = self.metrics.led_phases(self.elections, self.end).into_iter().peekable();
 
@@ -132,17 +120,12 @@ impl Run<'_> {
     }
 
     /// The outage that lasted until this election was over.
-    fn outage_without_leader(
-        &self,
-        history: &History<'_>,
-        election: &Election,
-        past: Past<'_>,
-    ) -> (Outage, Blame) {
+    fn outage_without_leader(&self, history: &History<'_>, election: &Election, past: Past<'_>) -> Outage {
         let blame = history.blame_no_leader(election, past);
         let why = history.why_no_leader(election, &blame);
-        let fault = blame.first_fault();
-        let outage = Outage { from: election.from, length: election.vacant, leader: None, why, fault };
-        self.unless_adapter_is_at_fault(outage, blame)
+        let place = past.outages.len();
+        let outage = Outage { place, from: election.from, length: election.vacant, leader: None, why, blame };
+        self.unless_adapter_is_at_fault(outage)
     }
 
     /// The outage in which `leader` served none of the `clients`.
@@ -154,35 +137,35 @@ impl Run<'_> {
         service: Service,
         clients: &[ClientId],
         past: Past<'_>,
-    ) -> (Outage, Blame) {
+    ) -> Outage {
         // More requests would not help a leader that can't commit those it has, so its clients don't matter.
         let clients = if stall.is_stuck { &[] } else { clients };
 
         let blame = history.blame_no_service(leader, service, clients, stall.period().into(), past);
         let why = history.why_no_service(leader, service, stall, &blame);
-        let fault = blame.first_fault();
-        let outage = Outage { from: stall.from, length: stall.length(), leader: Some(leader), why, fault };
-        self.unless_adapter_is_at_fault(outage, blame)
+        let place = past.outages.len();
+        let outage =
+            Outage { place, from: stall.from, length: stall.length(), leader: Some(leader), why, blame };
+        self.unless_adapter_is_at_fault(outage)
     }
 
-    /// Returns an outage and its blame as they are, unless an omission of the adapter explains the outage
+    /// Returns an outage as it is, unless an omission of the adapter explains the outage
     /// better. Then the omission becomes the reason, and only the software is blamed.
-    fn unless_adapter_is_at_fault(&self, outage: Outage, blame: Blame) -> (Outage, Blame) {
+    fn unless_adapter_is_at_fault(&self, outage: Outage) -> Outage {
         let has_leader = outage.leader.is_some();
-        let has_fault = outage.fault.is_some();
+        let has_fault = outage.blame.main_fault().is_some();
         let omission = self.omissions.iter().rfind(|omission| omission.explains(has_leader, has_fault));
-        let Some(omission) = omission else { return (outage, blame) };
+        let Some(omission) = omission else { return outage };
 
-        let blame = Blame { shares: Vec::new(), unhindered: outage.length, has_waited: true, ..blame };
-        let outage = Outage { why: omission.what().into(), fault: None, ..outage };
-        (outage, blame)
+        let blame = Blame { shares: Vec::new(), unhindered: outage.length, has_waited: true, ..outage.blame };
+        Outage { why: omission.what().into(), blame, ..outage }
     }
 
     /// The periods outside all outages in which operations kept failing. `whole_run` has all outages and
     /// lags.
     fn slow_periods(&self, history: &History<'_>, whole_run: Past<'_>) -> Vec<SlowPeriod> {
         let outages = whole_run.outages;
-        let outage_times: Vec<_> = outages.iter().map(|(outage, _)| (outage.from, outage.end())).collect();
+        let outage_times: Vec<_> = outages.iter().map(|outage| (outage.from, outage.end())).collect();
 
         let mut slow_periods = Vec::new();
         for failing in self.metrics.account(self.end).failures_outside(&outage_times) {
@@ -190,7 +173,7 @@ impl Run<'_> {
             let Some(leader_at_end) = history.last_leader(failing.to) else { continue };
             let leader = history.last_leader(failing.from).unwrap_or(leader_at_end);
 
-            let ended_before = outages.partition_point(|(outage, _)| outage.end() <= failing.from);
+            let ended_before = outages.partition_point(|outage| outage.end() <= failing.from);
             let past = Past { outages: &outages[..ended_before], ..whole_run };
             let period = Period::new(failing.from, failing.to);
 

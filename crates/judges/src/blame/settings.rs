@@ -10,7 +10,7 @@ use super::period::{Period, divide, half};
 use super::sources::Sources;
 use super::ways::Ways;
 use crate::measure::elections::Election;
-use crate::measure::lags::Lag;
+use crate::measure::lags::LagSpan;
 use crate::measure::obstacles::Cause;
 use squall_core::ids::NodeId;
 use squall_core::time::{Duration, Time};
@@ -44,7 +44,7 @@ impl Inquiry<'_> {
 
     /// Blames log compaction if a lagging member needed one snapshot after another, or one that may have
     /// taken half of its lag. Returns one way with that setting, or else `Ways::NONE`.
-    pub(super) fn costly_compaction(&self, lag: &Lag, period: Period) -> Ways {
+    pub(super) fn costly_compaction(&self, lag: &LagSpan, period: Period) -> Ways {
         // Not every run records the snapshots that are sent, and the first one may never arrive. But a member
         // needed one if it was outrun: the leader compacted entries that the member lacked.
         let needed_one = self.history.headway.was_outrun(lag.node, period.into());

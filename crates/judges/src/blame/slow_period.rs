@@ -31,11 +31,6 @@ impl SlowPeriod {
         self.to.since(self.from)
     }
 
-    /// The names of the faults that are blamed, the one with the greatest share first.
-    pub fn faults(&self) -> Vec<&str> {
-        self.blame.faults().map(|fault| fault.name.as_str()).collect()
-    }
-
     /// The slow period of these failed operations.
     pub(crate) fn new(failing: Failing, why: String, blame: Blame) -> Self {
         let Failing { from, to, failed, done, clients } = failing;

@@ -7,6 +7,7 @@
 //! stall is blamed for the outage. But n1 would have gone on serving, so the order to step down is blamed as
 //! well.
 
+use super::Awaited;
 use super::evidence::Evidence;
 use super::inquiry::Inquiry;
 use super::moment::Strictness;
@@ -16,7 +17,6 @@ use super::sources::Sources;
 use super::stretches::Stretches;
 use super::triggers::deceived_node;
 use super::ways::Ways;
-use super::{Awaited, Blame};
 use crate::measure::faults::FaultSpan;
 use crate::measure::leadership::Leadership;
 use squall_core::ids::NodeId;
@@ -36,7 +36,7 @@ pub(super) struct Succession<'a> {
     /// The stretches of time in which faults and settings hindered something in the period.
     pub(super) stretches: &'a Stretches<'a>,
     /// The outages before the period, in order.
-    pub(super) earlier_outages: &'a [(Outage, Blame)],
+    pub(super) earlier_outages: &'a [Outage],
 }
 
 impl Succession<'_> {
@@ -81,8 +81,8 @@ impl Succession<'_> {
         let is_recent = |end: Time| self.period.from.since(end) < history.client_return_time();
 
         // Mostly the clients lost their leader in an election.
-        let mut recent = self.earlier_outages.iter().rev().take_while(|(outage, _)| is_recent(outage.end()));
-        if let Some((_, blame)) = recent.find(|(outage, _)| outage.leader.is_none()) {
+        let mut recent = self.earlier_outages.iter().rev().take_while(|outage| is_recent(outage.end()));
+        if let Some(Outage { blame, .. }) = recent.find(|outage| outage.leader.is_none()) {
             let mut sources = Sources::NONE;
             for share in &blame.shares {
                 let only_set_the_stage = !share.is_trigger && share.time == Duration::ZERO;
@@ -124,9 +124,9 @@ impl Succession<'_> {
     /// The faults that ended a `previous` leadership, and that explain why `leader` is in office instead.
     fn behind_loss_of_office(&self, previous: &Leadership, leader: NodeId) -> Sources {
         // Unless an election began when the leadership ended, the leader handed over.
-        let next = self.earlier_outages.partition_point(|(outage, _)| outage.from < previous.to);
+        let next = self.earlier_outages.partition_point(|outage| outage.from < previous.to);
         let blame = match self.earlier_outages.get(next) {
-            Some((outage, blame)) if outage.from == previous.to && outage.leader.is_none() => blame,
+            Some(outage) if outage.from == previous.to && outage.leader.is_none() => &outage.blame,
             _ => return self.behind_handover(previous),
         };
 

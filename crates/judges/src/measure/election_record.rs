@@ -22,7 +22,7 @@ pub struct ElectionRecord {
     pub interruptions: Vec<Window>,
     /// Number of terms with several candidates and no winner.
     pub split_votes: u64,
-    /// Those terms, in order; empty in an [estimate](Self::estimate).
+    /// Those terms, in order.
     pub split_terms: Vec<Term>,
     /// Number of terms whose only candidate lost.
     pub lone_losers: u64,
@@ -166,38 +166,5 @@ impl ElectionRecord {
         let elections =
             self.successions.iter().map(|election| Window { from: election.from, to: election.to });
         elections.chain(self.interruptions.iter().copied())
-    }
-
-    /// The record as far as the periods without an effective leader show it. A plain report has no more than
-    /// these, so it lacks the replacement of a slow leader, the reasons and the order of the rounds.
-    pub fn estimate(periods: &[Election]) -> Self {
-        let mut record = Self::default();
-        for period in periods {
-            let &Election { from, leader, detect, announce, recover, .. } = period;
-            let lone_losers = period.terms.saturating_sub(period.split_votes).saturating_sub(1);
-            record.split_votes = record.split_votes.saturating_add(period.split_votes);
-            record.lone_losers = record.lone_losers.saturating_add(lone_losers);
-
-            let to = Time::ZERO + from.since(Time::ZERO).saturating_add(period.vacant);
-            if leader.is_some() && leader == period.why.before {
-                record.interruptions.push(Window { from, to });
-                continue;
-            }
-            let reason =
-                if period.is_cold_start() { ElectionReason::ColdStart } else { ElectionReason::Failure };
-            let rounds =
-                RoundCounts { all: period.terms, split_votes: period.split_votes, lone_losers, first: None };
-            record.successions.push(Succession {
-                reason,
-                from,
-                to,
-                leader,
-                detect,
-                announce,
-                recover,
-                rounds,
-            });
-        }
-        record
     }
 }

@@ -3,11 +3,11 @@
 //! Expectations and the causes of outages go by these spans. A span is not a failover: see `election_record`.
 
 use super::leadership::{Leadership, Places};
-use super::obstacles::{Causes, Explanation};
+use super::obstacles::{Cause, Causes, Explanation};
 use super::rounds::{RoundResult, Rounds};
 use super::split_brain::Rivals;
 use super::two_leaders::Overlaps;
-use squall_core::collections::SortedSet;
+use squall_core::collections::{SharedSort, SortedMap, SortedSet};
 use squall_core::ids::{Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
@@ -43,6 +43,24 @@ pub struct Election {
 }
 
 impl Election {
+    /// For how long there was no effective leader in all these periods.
+    pub fn total(all: &[Self]) -> Duration {
+        all.iter().fold(Duration::ZERO, |sum, election| sum + election.vacant)
+    }
+
+    /// The time of these periods by cause, longest first.
+    pub fn time_by_cause(all: &[Self]) -> Vec<(Cause, Duration)> {
+        let mut times: SortedMap<Cause, Duration> = SortedMap::new();
+        for (cause, time) in all.iter().flat_map(|election| &election.why.shares) {
+            let sum = times.get_or_default(*cause);
+            *sum = *sum + *time;
+        }
+
+        let mut times: Vec<_> = times.into_iter().collect();
+        times.sort_shared_by_key(|(_, time)| std::cmp::Reverse(time.nanos()));
+        times
+    }
+
     /// Whether no node had led before it.
     pub const fn is_cold_start(&self) -> bool {
         self.why.before.is_none()

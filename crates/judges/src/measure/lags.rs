@@ -7,23 +7,20 @@
 
 use super::laggards::Laggard;
 use super::service::NOTICEABLE_WAIT;
-use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use std::collections::VecDeque;
 
-/// A period in which a member lagged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Lag {
+/// A period in which a member lagged, before its blame is known.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LagSpan {
     /// The member.
     pub node: NodeId,
     /// When the first entry that it missed was committed, or when it became a member.
-    #[serde(rename = "from_ns")]
     pub from: Time,
     /// When it had caught up or was removed; none if it lagged to the end.
-    #[serde(rename = "to_ns")]
     pub to: Option<Time>,
     /// The greatest number of entries by which it lagged.
     pub entries: u64,
@@ -31,15 +28,11 @@ pub struct Lag {
     pub snapshots: u64,
     /// Number of snapshots that leaders began to send to it meanwhile; 0 unless the run records these.
     pub snapshots_sent: u64,
-    /// The reason, if a fault or overload explains it.
-    pub why: Option<String>,
-    /// That fault, by its id or its place in the scenario.
-    pub fault: Option<String>,
 }
 
-impl Lag {
+impl LagSpan {
     const fn new(node: NodeId, from: Time, entries: u64) -> Self {
-        Self { node, from, to: None, entries, snapshots: 0, snapshots_sent: 0, why: None, fault: None }
+        Self { node, from, to: None, entries, snapshots: 0, snapshots_sent: 0 }
     }
 }
 
@@ -105,7 +98,7 @@ pub(crate) struct Lags {
     commits: VecDeque<(Time, Index)>,
     /// The commit index before the first of these.
     forgotten: Index,
-    all: Vec<Lag>,
+    all: Vec<LagSpan>,
 }
 
 impl Lags {
@@ -261,7 +254,7 @@ impl Lags {
                 let began = missed.map(|(_, at)| at).or(is_new.then_some(Time::ZERO));
                 let began = began.map_or(due.at, |at| at.max(member.joined).max(ended));
                 member.beginnings.push((due.at, began));
-                self.all.push(Lag::new(node, due.at, 0));
+                self.all.push(LagSpan::new(node, due.at, 0));
                 self.all.len() - 1
             });
             let lag = &mut self.all[place];
@@ -312,7 +305,7 @@ impl Lags {
     }
 
     /// These lags, each from its beginning instead of from when it was noticed.
-    pub(crate) fn backdated(&self, mut lags: Vec<Lag>) -> Vec<Lag> {
+    pub(crate) fn backdated(&self, mut lags: Vec<LagSpan>) -> Vec<LagSpan> {
         for lag in &mut lags {
             let member = &self.nodes[lag.node.slot()];
             let began = match member.beginnings.binary_search_by_key(&lag.from, |(noticed, _)| *noticed) {
@@ -330,7 +323,7 @@ impl Lags {
     }
 
     /// All lags of a run that ended with these laggards, each from when it was noticed.
-    pub(crate) fn all(&self, laggards: &[Laggard]) -> Vec<Lag> {
+    pub(crate) fn all(&self, laggards: &[Laggard]) -> Vec<LagSpan> {
         let mut all = self.all.clone();
         for lag in all.iter_mut().filter(|lag| lag.to.is_none()) {
             lag.entries = lag.entries.max(self.nodes[lag.node.slot()].peak(self.commit));
@@ -344,7 +337,7 @@ impl Lags {
                 _ if applied < self.highest() => {
                     let missed = self.marks.iter().find(|mark| mark.commit > applied);
                     let from = since.max(missed.map_or(self.committed_at, |mark| mark.at)).max(joined);
-                    all.push(Lag::new(node, from, member.peak(self.commit)));
+                    all.push(LagSpan::new(node, from, member.peak(self.commit)));
                 }
                 _ => {}
             }
@@ -354,7 +347,7 @@ impl Lags {
     }
 
     /// Counts from the mark before each lag on, since a lag begins between two marks.
-    fn count_snapshots(&self, lags: &mut [Lag]) {
+    fn count_snapshots(&self, lags: &mut [LagSpan]) {
         let mut counted = vec![Time::ZERO; self.nodes.len()];
         for lag in lags {
             let (member, to) = (&self.nodes[lag.node.slot()], lag.to.unwrap_or(Time::from_nanos(u64::MAX)));

@@ -14,7 +14,7 @@ use super::floods_and_forgeries::{Floods, Forgeries};
 use super::headway::Headway;
 use super::inboxes::{Inbox, Inboxes};
 use super::laggards::{Laggard, Laggards};
-use super::lags::{Lag, Lags};
+use super::lags::{LagSpan, Lags};
 use super::leadership::{Change, Places};
 use super::ledger::Ledger;
 use super::phases::{Course, LedPhase};
@@ -277,7 +277,7 @@ impl Metrics {
     }
 
     /// The periods in which members lagged, in a run that ended at `end`.
-    pub fn lags(&self, end: Time) -> Vec<Lag> {
+    pub fn lags(&self, end: Time) -> Vec<LagSpan> {
         self.lags.backdated(self.lags.all(&self.laggards.all(self.members().all(), end)))
     }
 

@@ -1,9 +1,10 @@
 //! Checkers and metrics as one observer.
 
+use super::assessment::Assessment;
 use super::data_safety;
 use super::lost_writes::WriteAudit;
 use crate::contracts::Contracts;
-use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
+use crate::expect::expectations::{Expectations, Expected, Judgement, Shortfall};
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
@@ -201,20 +202,27 @@ impl Judges {
         !self.accuse() && self.expected(now, &[]).iter().all(is_met)
     }
 
-    /// When the first failed expectation of a run that ended at `end` failed, and by how much.
-    pub fn shortfall(&self, end: Time) -> Option<Shortfall> {
-        let all = self.expectations.as_ref()?.measured(end, self.view(), &self.metrics, &self.verdicts());
-        all.into_iter().find(|it| it.has_failed)?.shortfall
+    /// When the first failed expectation of this run failed, and by how much.
+    pub fn shortfall(&self, run: &Assessment) -> Option<Shortfall> {
+        let first = self.measured(run).into_iter().find(|expected| expected.verdict == Judgement::Failed)?;
+        first.measured.shortfall
     }
 
-    /// The figures behind each expectation of this report; none if no expectation has any.
-    pub(crate) fn measured(&self, end: Time, expected: &[Expected], checks: &[Check]) -> Vec<Measured> {
-        let has_figures = |it: &Expected| {
-            it.verdict == Judgement::Failed
-                || matches!(it.expectation, Expectation::Lag { .. } | Expectation::Downtime { .. })
+    /// The results of this run's expectations, with the figures behind them.
+    pub(super) fn measured(&self, run: &Assessment) -> Vec<Expected> {
+        let has_figures = |expected: &Expected| {
+            expected.verdict == Judgement::Failed
+                || matches!(expected.expectation, Expectation::Lag { .. } | Expectation::Downtime { .. })
         };
-        let all = self.expectations.as_ref().filter(|_| expected.iter().any(has_figures));
-        all.map_or(Vec::new(), |it| it.measured(end, self.view(), &self.metrics, checks))
+
+        let mut results = run.expectations.clone();
+        if let Some(expectations) = &self.expectations
+            && !run.cut
+            && results.iter().any(has_figures)
+        {
+            expectations.measure(&mut results, run.end(), self.view(), &self.metrics, &run.checks);
+        }
+        results
     }
 
     /// The record that showed the first violation of safety, if there was one.

@@ -4,11 +4,11 @@
 //! appear only in rendering. The forms for people and programs are in the crate `squall`. Only [`Host`],
 //! which is passed to a form, depends on the machine.
 
+mod assessment;
 mod coverage;
 mod data_safety;
 mod effects;
 mod evidence;
-mod extended;
 mod interruption;
 mod judges;
 mod liveness;
@@ -16,12 +16,13 @@ mod lost_writes;
 mod run_report;
 mod verdict;
 
+pub use crate::blame::lag::Lag;
 pub use crate::blame::outage::Outage;
 pub use crate::blame::slow_period::SlowPeriod;
 pub use crate::blame::suspect::Suspect;
 pub use crate::blame::{Awaited, Blame, Share, Source};
-pub use crate::expect::expectations::Shortfall;
 pub use crate::expect::expectations::{Excuse, Expected, Judgement};
+pub use crate::expect::expectations::{Measured, Shortfall};
 pub use crate::expect::untested::{Part, Untested};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
@@ -33,7 +34,6 @@ pub use crate::measure::faults::FaultSpan;
 pub use crate::measure::floods_and_forgeries::Flooded;
 pub use crate::measure::inboxes::{Inbox, OfNode, Waits};
 pub use crate::measure::laggards::Laggard;
-pub use crate::measure::lags::Lag;
 pub use crate::measure::leadership::Leadership;
 pub use crate::measure::metrics::{Believed, Metrics};
 pub use crate::measure::obstacles::{Answer, Candidacy, Cause, Explanation, Reply};
@@ -57,14 +57,13 @@ pub use crate::words::command_line::{option_of_other, shell_word, with_other};
 pub use crate::words::invocation::{Invocation, arguments_for, note_edited, option_for, program_for};
 pub use crate::words::links::kept_apart;
 pub use crate::words::{format, parameters};
+pub use assessment::Assessment;
 pub use coverage::{Coverage, Group, Point, Reached};
 pub use data_safety::{ALLOW_DATA_LOSS, DATA_SAFETY};
 pub use effects::{Effect, Feature};
 pub use evidence::{Evidence, LastRecords};
-pub use extended::ExtendedReport;
-pub use extended::WithBlame;
 pub use interruption::Interruption;
 pub use judges::Judges;
 pub use lost_writes::{LostWrites, WriteAudit};
-pub use run_report::{Host, Report};
+pub use run_report::{Host, Inquiries, Report};
 pub use verdict::{Livelock, Outcome, RunVerdict};

@@ -1,46 +1,71 @@
-//! The report on one run.
+//! The report on one run, and the figures that follow from it.
 
+use super::assessment::Assessment;
 use super::coverage::Reached;
-use super::data_safety::{self, DATA_SAFETY};
+use super::effects::{self, Effect};
 use super::evidence::Evidence;
 use super::judges::Judges;
-use super::verdict::{Livelock, Outcome, RunVerdict, excuse, failures, gravest};
-use crate::blame::{self, outage::Outage};
+use super::lost_writes::LostWrites;
+use super::verdict::{self, Livelock, Outcome, RunVerdict};
+use crate::blame::Blamed;
+use crate::blame::lag::Lag;
+use crate::blame::outage::Outage;
+use crate::blame::slow_period::SlowPeriod;
 use crate::expect::expectations::{Excuse, Expected, Judgement};
-use crate::expect::untested::{Tested, Untested};
-use crate::expect::vacuity;
-use crate::expect::waivers::{self, Waived, Waiver};
+use crate::expect::untested::Untested;
+use crate::expect::waivers::Waiver;
 use crate::measure::breakers::OneBreaker;
+use crate::measure::catch_ups::CatchUp;
 use crate::measure::counters::Counters;
-use crate::measure::elections::{self, Election};
+use crate::measure::election_record::ElectionRecord;
+use crate::measure::elections::Election;
 use crate::measure::faults::FaultSpan;
 use crate::measure::inboxes::Inbox;
 use crate::measure::laggards::Laggard;
-use crate::measure::lags::Lag;
 use crate::measure::leadership::Leadership;
-use crate::measure::metrics::Metrics;
 use crate::measure::obstacles::Cause;
-use crate::measure::service::Served;
+use crate::measure::orders::Order;
+use crate::measure::service::{
+    ClientOutage, ComparableService, GroupService, Served, ServiceFigures, ServiceOverTime, Window,
+};
 use crate::measure::standstills::{Standstill, StandstillSums};
 use crate::measure::statistics::Summary;
 use crate::measure::timeline::Timelines;
+use crate::measure::two_leaders::TwoLeaders;
+use crate::measure::utilisation::Utilisation;
 use crate::words::invocation::{Invocation, arguments_for, option_for, program_for};
-use crate::words::{format, parameters};
+use crate::words::parameters;
 use serde::Serialize;
 use squall_core::check::{Check, Property, Verdict};
-use squall_core::collections::{SharedSort, SortedMap};
-use squall_core::plan::{Expectation, Implementation, Plan};
+use squall_core::plan::{Implementation, Plan};
+use squall_core::replica::{Hidden, Members};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Digest};
+use squall_core::trace::Digest;
+use std::cmp::Ordering;
 
-/// The report on one run.
+/// Everything that one run showed. The program's text, JSON and HTML are all made from it.
+///
+/// | To learn | Read |
+/// |---|---|
+/// | whether the run passed, and if not, why | [`verdict`](Self::verdict), [`reason`](Self::reason) |
+/// | which safety rules held | [`checks`](Self::checks), [`lost_writes`](Self::lost_writes) |
+/// | whether it did as its scenario expects | [`expectations`](Self::expectations) |
+/// | what the clients got | [`clients`](Self::clients), [`client_outages`](Self::client_outages) |
+/// | how the elections went | [`elections`](Self::elections), [`leaderships`](Self::leaderships) |
+/// | what is to blame | [`outages`](Self::outages), [`lags`](Self::lags) |
+/// | what the faults did | [`faults`](Self::faults), [`effects`](Self::effects) |
+///
+/// All times are simulated, and count from the start of the run. The same scenario and seed give the same
+/// report on every machine. Later releases add fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Report {
+    // Which run it was.
     /// The scenario's name.
     pub scenario: String,
     /// The scenario's description.
     pub about: String,
-    /// The file it was read from.
+    /// The file that the scenario was read from.
     pub file: Option<String>,
     /// The seed.
     pub seed: u64,
@@ -48,69 +73,132 @@ pub struct Report {
     pub implementation: Implementation,
     /// The run's parameters, as names and texts.
     pub parameters: Vec<(&'static str, String)>,
-    /// The gravest of all verdicts.
-    pub verdict: RunVerdict,
-    /// The digest of all records.
+    /// The hash of all records. Two runs with the same digest are the same run.
     pub digest: Digest,
-    /// The verdicts on safety.
+    /// How much simulated time went by.
+    pub simulated: Duration,
+    /// How many events were simulated.
+    pub events: u64,
+
+    // The verdict, and what it rests on.
+    /// The gravest thing that happened.
+    pub verdict: RunVerdict,
+    /// Why the run broke off, if it did.
+    pub panicked: Option<String>,
+    /// Why it broke off without a panic, if it did.
+    pub livelock: Option<Livelock>,
+    /// Whether the run was ended early, so that its expectations don't apply.
+    pub cut: bool,
+    /// How a repeat of the run differed, if it did.
+    pub nondeterminism: Option<String>,
+    /// The result of each safety rule. A violation fails the run unless it has an [excuse](Self::excuse).
     pub checks: Vec<Check>,
-    /// The safety rules that were waived.
+    /// The safety rules that were waived, because a fault broke their assumptions.
     pub waivers: Vec<Waiver>,
-    /// The run's coverage; none if it was not tracked.
-    pub coverage: Option<Reached>,
-    /// The results of the plan's expectations, in order.
+    /// The results of the scenario's expectations, in order.
     pub expectations: Vec<Expected>,
-    /// The records before the first violation; none without a violation, or if they were not collected.
+    /// The acknowledged writes that were lost; none if there are none.
+    pub lost_writes: Option<LostWrites>,
+    /// The last records before the first violation; none without a violation.
     pub evidence: Option<Evidence>,
+    /// The calls that led to the software's first panic, if it has named them.
+    pub traceback: Option<String>,
+    /// Whether a rule was broken by an acknowledgement that did not wait for the disk.
+    pub has_early_acknowledgement: bool,
     /// Why the run shows nothing, such as "no node ever led"; none if it shows something.
     pub lacking: Option<String>,
     /// The parts of the scenario that this run did not test.
     pub untested: Vec<Untested>,
     /// Common mistakes of a new implementation that the run shows, such as a refused start.
     pub mistakes: Vec<String>,
-    /// Why the run broke off, if it did.
-    pub panicked: Option<String>,
-    /// Why it broke off without a panic, if it did.
-    pub livelock: Option<Livelock>,
-    /// How a repeat of the run differed, if it did.
-    pub nondeterminism: Option<String>,
-    /// The plan's faults as they happened.
+    /// The state that the software does not report, so that some rules can't be checked.
+    pub hidden: Hidden,
+
+    // What happened to the cluster.
+    /// The scenario's faults as they happened.
     pub faults: Vec<FaultSpan>,
-    /// Whether the run was ended early, so that its expectations don't apply.
-    pub cut: bool,
-    /// The spans without an effective leader.
+    /// The names of the scripted faults that never began, each with the reason.
+    pub skipped: Vec<(String, &'static str)>,
+    /// What each fault and each defence did.
+    pub effects: Vec<Effect>,
+    /// The membership changes and handovers that nodes were asked for, in that order.
+    pub orders: Vec<Order>,
+    /// Each membership of the cluster, with the time from which it applied.
+    pub memberships: Vec<(Time, Members)>,
+
+    // Leaders.
+    /// The periods without an effective leader, each with the election that ended it.
     pub elections: Vec<Election>,
+    /// The cold start, the failovers and the interruptions.
+    pub election_record: ElectionRecord,
     /// The periods with an effective leader.
     pub leaderships: Vec<Leadership>,
     /// The periods in which a node led with a quorum beside the effective leader: a split brain.
     pub rivals: Vec<Leadership>,
-    /// The periods in which no client could be served or none was, with their causes. These are phases:
-    /// [`ExtendedReport::client_outages`](super::ExtendedReport::client_outages) has the whole outages.
+    /// The periods in which several nodes acted as leader, with or without a quorum.
+    pub two_leaders: Vec<TwoLeaders>,
+
+    // Clients.
+    /// What all clients together got: availability, downtime and latency.
+    pub clients: ServiceFigures,
+    /// The service of each named group of clients, then of the clients in no group, then of single clients
+    /// that were cut off.
+    pub groups: Vec<GroupService>,
+    /// The clients' operations, counted by how they ended.
+    pub service: Served,
+    /// The service as comparisons count it.
+    pub comparable: ComparableService,
+    /// The load and the latency in each part of the run.
+    pub over_time: ServiceOverTime,
+    /// The whole periods in which clients got no service, in order of time.
+    pub client_outages: Vec<ClientOutage>,
+    /// The periods without a leader, or in which the leader served nobody, each with its blame. One of the
+    /// [`client_outages`](Self::client_outages) may have several as its [phases](Self::phases_of).
     pub outages: Vec<Outage>,
+    /// The periods outside all outages in which operations kept failing, each with its blame.
+    pub slow_periods: Vec<SlowPeriod>,
+    /// The periods with an effective leader in which clients waited for longer than the threshold of the
+    /// service, and nothing was committed or done.
+    pub standstills: Vec<Standstill>,
+
+    // Replication.
+    /// The periods in which members lagged, each with its blame.
+    pub lags: Vec<Lag>,
     /// The members that lacked, at the end, entries that had been committed for longer than the maximum
     /// election timeout.
     pub laggards: Vec<Laggard>,
-    /// The periods in which members lagged.
-    pub lags: Vec<Lag>,
-    /// The names of the scripted faults that never began, each with the reason.
-    pub skipped: Vec<(String, &'static str)>,
-    /// The service as clients saw it.
-    pub service: Served,
-    /// Spans with an effective leader in which clients waited for longer than the threshold of the service,
-    /// and nothing was committed or done.
-    pub standstills: Vec<Standstill>,
+    /// The times that members took to catch up after they were back.
+    pub catch_ups: Vec<CatchUp>,
+
+    // Load.
+    /// Counts of messages, elections, writes and other events.
+    pub counters: Counters,
     /// The circuit breakers that ever opened, longest open first.
     pub breakers: Vec<OneBreaker>,
     /// The inbox statistics; none if messages cost nothing.
     pub inboxes: Option<Inbox>,
-    /// Counts.
-    pub counters: Counters,
-    /// How much virtual time went by.
-    pub simulated: Duration,
-    /// How many events were taken from the queue.
-    pub events: u64,
-    /// Each node's state over time, for pictures; none if it was not tracked. Text and JSON ignore it.
+    /// How busy the busiest node was; none if messages cost nothing.
+    pub utilisation: Option<Utilisation>,
+
+    // What only the program finds out, on request.
+    /// About how many operations a second would saturate the cluster. Only `squall run` estimates it.
+    pub capacity: Option<u64>,
+    /// The situations that the run reached. Only `squall run --coverage` tracks them.
+    pub coverage: Option<Reached>,
+    /// Each node's state over time. The program tracks it only for pictures.
     pub timeline: Option<Timelines>,
+}
+
+/// The parts of a report that the judges can't tell. Each takes an observer of its own or a further run.
+#[derive(Debug, Default)]
+#[expect(missing_docs, reason = "`Report` documents the same fields")]
+pub struct Inquiries {
+    pub lost_writes: Option<LostWrites>,
+    pub evidence: Option<Evidence>,
+    pub coverage: Option<Reached>,
+    pub timeline: Option<Timelines>,
+    /// A deliberate break of Raft that changed nothing. It becomes the last of the report's effects.
+    pub idle_bug: Option<Effect>,
 }
 
 /// Measurements that differ between machines and between runs.
@@ -120,113 +208,109 @@ pub struct Host {
     pub wall_ns: u64,
 }
 
-/// The results of the expectations that apply to a run.
-fn expectations_of(judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<Expected> {
-    let mut all = judges.expected(outcome.end, checks);
-    if outcome.cut {
-        // Expectations are about the whole run. Keep only those that excuse a violation.
-        all.retain(|it| matches!(it.expectation, Expectation::Violates(_)) && it.verdict == Judgement::Held);
-    }
-    all
-}
-
 impl Report {
-    /// The report on a run of `plan` that is over.
-    pub fn new(plan: &Plan, judges: &Judges, outcome: Outcome) -> Self {
-        let mut report = Self::without_periods(plan, judges, outcome);
-        let blamed = report.to_blame(plan, judges.metrics()).blamed(false);
-        report.outages = blamed.outages.into_iter().map(|(outage, _)| outage).collect();
-        report.lags = blamed.lags.into_iter().map(|(lag, _)| lag).collect();
-        report
+    /// The report on a run of `plan` that is over, without any [`Inquiries`].
+    pub fn new(plan: &Plan, judges: &Judges, outcome: &Outcome) -> Self {
+        Self::assemble(plan, judges, outcome, Assessment::new(plan, judges, outcome), Inquiries::default())
     }
 
-    /// The same without outages and lags, for `ExtendedReport::new`, which finds these itself.
-    pub fn without_periods(plan: &Plan, judges: &Judges, mut outcome: Outcome) -> Self {
-        outcome.cut |= outcome.is_at_limit();
+    /// The report on a run that has been assessed. This finds the blame, and all further figures.
+    pub fn assemble(
+        plan: &Plan,
+        judges: &Judges,
+        outcome: &Outcome,
+        assessed: Assessment,
+        inquiries: Inquiries,
+    ) -> Self {
         let (metrics, end) = (judges.metrics(), outcome.end);
-        let mut checks = judges.verdicts();
-        let counters = metrics.counters();
-        let expectations = expectations_of(judges, &checks, &outcome);
-        let faults = metrics.faults();
-        let believed = metrics.first_believed();
-        let waivers = waivers::waivers(plan, &faults, believed, metrics.clocks.apart());
-
-        // A run that fails by one of Raft's own rules needs no further reason.
-        if failures(&checks, &expectations, &waivers).next().is_none() {
-            checks.extend(judges.audit().and_then(|audit| data_safety::broken_by(audit, judges.view())));
-        }
-
-        let (skipped, orders) =
-            (metrics.faults.skipped(plan), metrics.faults.orders.all(&metrics.memberships));
-        let tested =
-            Tested { plan, expectations: &expectations, faults: &faults, skipped: &skipped, orders: &orders };
-        let untested = tested.untested();
-        let service = metrics.service(end);
-        let lacking =
-            vacuity::lacking(plan, (&counters, &service), &checks, &expectations).filter(|_| !outcome.cut);
-        let verdict = gravest(&outcome, (&checks, &expectations, &waivers), lacking.is_some());
-        let elections = metrics.elections(end);
-        let standstills = metrics.standstills(end);
-        let settled = metrics.settled();
-        let leaderships = elections::leaderships(&settled.reigns, end);
-        let omissions = metrics.mistakes.seen.omissions(plan, &counters);
+        let Blamed { outages, lags, slow_periods } = assessed.to_blame(plan, metrics).blamed();
+        let (account, election_record) = (metrics.account(end), metrics.election_record(plan, end));
+        let compared_from = election_record.start_of_comparison(&account, &assessed.faults);
         Self {
-            mistakes: metrics.mistakes.report(plan, &counters, end, omissions),
             scenario: plan.name.clone(),
             about: plan.description(),
-            file: outcome.file,
+            file: outcome.file.clone(),
             seed: plan.seed,
             implementation: plan.cluster.implementation,
             parameters: parameters::of(plan),
-            verdict,
-            digest: outcome.digest,
-            checks,
-            waivers,
-            coverage: None,
-            expectations,
-            evidence: None,
-            lacking: lacking.filter(|_| verdict == RunVerdict::Vacuous),
-            untested,
-            panicked: outcome.panicked,
-            livelock: outcome.livelock,
-            nondeterminism: outcome.nondeterminism,
-            skipped,
-            faults,
-            cut: outcome.cut,
-            elections,
-            leaderships,
-            rivals: settled.rivals.all(end),
-            outages: Vec::new(),
+            traceback: judges.traceback.clone(),
+            has_early_acknowledgement: judges.has_early_acknowledgement(),
+            hidden: judges.hidden(),
+            effects: effects::of_run(plan, metrics, &assessed)
+                .into_iter()
+                .chain(inquiries.idle_bug)
+                .collect(),
+            orders: metrics.faults.orders.all(&metrics.memberships),
+            memberships: metrics.memberships.clone(),
+            election_record,
+            rivals: metrics.settled().rivals.all(end),
+            two_leaders: metrics.two_leaders(end),
+            clients: account.figures(),
+            groups: account.group_services(plan),
+            comparable: account.comparable_since(plan, &assessed.faults, compared_from),
+            over_time: account.over_time(),
+            client_outages: account.outages(),
+            outages,
+            slow_periods,
+            standstills: metrics.standstills(end),
+            lags,
             laggards: metrics.laggards(end),
-            lags: Vec::new(),
-            service,
-            standstills,
+            catch_ups: until_logs_diverged(metrics.catch_ups(end), &assessed.checks),
             breakers: metrics.breakers(end),
             inboxes: metrics.inboxes(&outcome.waiting),
-            counters,
-            simulated: end.since(Time::ZERO),
-            events: outcome.events,
-            timeline: None,
+            utilisation: metrics.utilisation(end),
+            lost_writes: inquiries.lost_writes,
+            evidence: inquiries.evidence,
+            capacity: None,
+            coverage: inquiries.coverage,
+            timeline: inquiries.timeline,
+            expectations: judges.measured(&assessed),
+            verdict: assessed.verdict,
+            digest: assessed.digest,
+            panicked: assessed.panicked,
+            livelock: assessed.livelock,
+            cut: assessed.cut,
+            nondeterminism: assessed.nondeterminism,
+            checks: assessed.checks,
+            waivers: assessed.waivers,
+            lacking: assessed.lacking,
+            untested: assessed.untested,
+            mistakes: assessed.mistakes,
+            faults: assessed.faults,
+            skipped: assessed.skipped,
+            elections: assessed.elections,
+            leaderships: assessed.leaderships,
+            service: assessed.service,
+            counters: assessed.counters,
+            simulated: assessed.simulated,
+            events: assessed.events,
         }
     }
 
-    /// Takes this as the only run of its scenario. It is no pass then if it left a part untested.
-    pub fn judge_alone(&mut self) {
-        if let (RunVerdict::Pass, Some(untested)) = (self.verdict, self.untested.first()) {
-            (self.verdict, self.lacking) = (RunVerdict::Vacuous, Some(untested.why.clone()));
+    /// A copy of the verdict and of the figures that an assessment has too.
+    pub fn assessment(&self) -> Assessment {
+        Assessment {
+            verdict: self.verdict,
+            digest: self.digest,
+            panicked: self.panicked.clone(),
+            livelock: self.livelock,
+            cut: self.cut,
+            nondeterminism: self.nondeterminism.clone(),
+            checks: self.checks.clone(),
+            waivers: self.waivers.clone(),
+            expectations: self.expectations.clone(),
+            lacking: self.lacking.clone(),
+            untested: self.untested.clone(),
+            mistakes: self.mistakes.clone(),
+            faults: self.faults.clone(),
+            skipped: self.skipped.clone(),
+            elections: self.elections.clone(),
+            leaderships: self.leaderships.clone(),
+            service: self.service.clone(),
+            counters: self.counters.clone(),
+            simulated: self.simulated,
+            events: self.events,
         }
-    }
-
-    /// The parts of the run that blame is found from.
-    pub(super) fn to_blame<'a>(&'a self, plan: &'a Plan, metrics: &'a Metrics) -> blame::Run<'a> {
-        let Self { faults, elections, leaderships, counters, .. } = self;
-        let omissions = metrics.mistakes.seen.omissions(plan, counters);
-        blame::Run { plan, metrics, faults, elections, leaderships, omissions, end: self.end() }
-    }
-
-    /// When the run ended.
-    pub(super) fn end(&self) -> Time {
-        Time::ZERO + self.simulated
     }
 
     /// Whether the verdict is anything but a pass.
@@ -234,71 +318,14 @@ impl Report {
         self.verdict != RunVerdict::Pass
     }
 
-    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without
-    /// breaking one.
-    pub fn may_have_lost_writes(&self) -> bool {
-        use ActionKind::{Amnesia, CopyDisk, Diverge, Reinstall, Wipe};
-        let is_broken = |check: &Check| {
-            matches!(check.verdict, Verdict::Violated(_)) && check.name != Property::Linearizability.name()
-        };
-        let destroys =
-            |fault: &FaultSpan| matches!(fault.action, Amnesia | CopyDisk | Diverge | Reinstall | Wipe);
-        let is_misled = self.waivers.iter().any(|waiver| waiver.what == Waived::SafetyOfTheLiving);
-        self.service.done > 0
-            && (self.checks.iter().any(is_broken) || self.faults.iter().any(destroys) || is_misled)
+    /// The reason for the verdict, in a few words; none for a pass.
+    pub fn reason(&self) -> Option<String> {
+        if self.failed() { self.assessment().reason() } else { None }
     }
 
     /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.
     pub fn stop_at_limit(&self) -> Option<&str> {
         self.panicked.as_deref().filter(|message| message.starts_with(Outcome::AT_LIMIT))
-    }
-
-    /// The reason for the verdict, in a few words; none for a pass.
-    pub fn reason(&self) -> Option<String> {
-        let failures = self.checks.iter().filter(|check| self.excuse(check).is_none());
-        let violated = failures.filter_map(|check| match &check.verdict {
-            Verdict::Violated(violation) => Some((violation.record, check.name, violation)),
-            _ => None,
-        });
-        let first = violated.min_by_key(|(record, name, _)| (*record, *name));
-        let expected = |verdict| {
-            let first = self.expectations.iter().find(|expected| expected.verdict == verdict);
-            first.map(|expected| expected.text.clone())
-        };
-        match self.verdict {
-            RunVerdict::Pass => None,
-            RunVerdict::Vacuous => expected(Judgement::Vacuous).or_else(|| self.lacking.clone()),
-            RunVerdict::Undecided => {
-                let mut undecided =
-                    self.checks.iter().filter(|it| matches!(it.verdict, Verdict::Undecided(_)));
-                let rule = undecided.find(|check| self.waiver(check).is_none()).map(|check| check.name);
-                self.stop_at_limit().and_then(|stop| stop.lines().next()).or(rule).map(str::to_owned)
-            }
-            RunVerdict::Expectation => expected(Judgement::Failed),
-            RunVerdict::Safety => first.map(|(_, name, violation)| match name {
-                DATA_SAFETY => violation.message.clone(),
-                _ => format!("{name} at {}", format::rounded(violation.time)),
-            }),
-            RunVerdict::Panicked => match (&self.panicked, first) {
-                (Some(why), _) if self.stop_at_limit().is_none() => {
-                    Some(why.lines().next().unwrap_or_default().to_owned())
-                }
-                (_, first) => {
-                    first.map(|(_, _, it)| format!("{} at {}", it.message, format::rounded(it.time)))
-                }
-            },
-            RunVerdict::Livelock => Some(match self.livelock {
-                Some(Livelock::Events(most)) => {
-                    format!(
-                        "it took all of its {} events by {}",
-                        format::count(most),
-                        format::rounded(self.end())
-                    )
-                }
-                _ => format!("time stopped passing at {}", format::rounded(self.end())),
-            }),
-            RunVerdict::Nondeterminism => Some("a second run made other records".into()),
-        }
     }
 
     /// The command that makes this run again; none if it came from no file.
@@ -326,7 +353,7 @@ impl Report {
     /// Why the violation that this check found is no failure of the run; none if it found none, or if it is
     /// one.
     pub fn excuse(&self, check: &Check) -> Option<Excuse> {
-        excuse(check, &self.checks, &self.expectations, &self.waivers)
+        verdict::excuse(check, &self.checks, &self.expectations, &self.waivers)
     }
 
     /// The checks that found a violation after their rule was waived.
@@ -336,29 +363,50 @@ impl Report {
 
     /// The waiver of this check's rule; none if there is none, or the rule was violated before it applied.
     pub fn waiver(&self, check: &Check) -> Option<&Waiver> {
-        self.waivers.iter().find(|waiver| check.name != DATA_SAFETY && waiver.covers(check))
+        verdict::waiver(check, &self.waivers)
+    }
+
+    /// Whether the software reports the state that a check needs. If not, its verdict is vacuous in every
+    /// run.
+    pub fn is_observable(&self, check: &Check) -> bool {
+        !Property::ALL.into_iter().any(|rule| rule.name() == check.name && self.hidden.hides(rule))
+    }
+
+    /// Each `Downtime` that held, but would have failed for writes or for one group alone.
+    pub fn met_in_part(&self) -> impl Iterator<Item = &Expected> {
+        let all = self.expectations.iter();
+        all.filter(|expected| expected.verdict == Judgement::Held && expected.measured.hides_wait)
     }
 
     /// For how long there was no effective leader.
     pub fn leaderless(&self) -> Duration {
-        self.elections.iter().fold(Duration::ZERO, |sum, election| sum + election.vacant)
-    }
-
-    /// A summary of the spans with an effective leader but no progress.
-    pub fn standstill_sums(&self) -> StandstillSums {
-        StandstillSums::new(&self.standstills)
+        Election::total(&self.elections)
     }
 
     /// The time without an effective leader by cause, longest first.
     pub fn causes(&self) -> Vec<(Cause, Duration)> {
-        let mut all: SortedMap<Cause, Duration> = SortedMap::new();
-        for (cause, time) in self.elections.iter().flat_map(|election| &election.why.shares) {
-            let share = all.get_or_default(*cause);
-            *share = *share + *time;
-        }
-        let mut all: Vec<_> = all.into_iter().collect();
-        all.sort_shared_by_key(|(_, time)| std::cmp::Reverse(time.nanos()));
-        all
+        Election::time_by_cause(&self.elections)
+    }
+
+    /// The periods in which a leader was effective, but no quorum followed it, such as behind slow links.
+    pub fn unfollowed_periods(&self) -> Vec<Window> {
+        self.election_record.outside(&self.elections)
+    }
+
+    /// The total length of the [unfollowed periods](Self::unfollowed_periods).
+    pub fn unfollowed(&self) -> Duration {
+        self.unfollowed_periods().iter().map(Window::length).fold(Duration::ZERO, Duration::saturating_add)
+    }
+
+    /// The time without a leader that a quorum followed. It includes the whole of each failover.
+    pub fn time_without_leader(&self) -> Duration {
+        self.leaderless().saturating_add(self.unfollowed())
+    }
+
+    /// The share of the run with such a leader, for rendering only; `None` of an empty run.
+    pub fn share_with_leader(&self) -> Option<f64> {
+        let all = self.simulated.nanos();
+        (all > 0).then(|| all.saturating_sub(self.time_without_leader().nanos()) as f64 / all as f64)
     }
 
     /// The share of the run with an effective leader, for rendering only; `None` of an empty run.
@@ -367,13 +415,51 @@ impl Report {
         (all > 0).then(|| (all - without.min(all)) as f64 / all as f64)
     }
 
+    /// A summary of one election phase, over all spans that have it.
+    pub fn summary(&self, phase: impl Fn(&Election) -> Option<Duration>) -> Option<Summary> {
+        Summary::of(self.elections.iter().filter_map(phase).map(Duration::nanos).collect())
+    }
+
     /// The share of operations that were done, for rendering only; `None` if clients asked for nothing.
     pub fn client_availability(&self) -> Option<f64> {
         (self.service.invoked > 0).then(|| self.service.done as f64 / self.service.invoked as f64)
     }
 
-    /// A summary of one election phase, over all spans that have it.
-    pub fn summary(&self, phase: impl Fn(&Election) -> Option<Duration>) -> Option<Summary> {
-        Summary::of(self.elections.iter().filter_map(phase).map(Duration::nanos).collect())
+    /// A summary of the spans with an effective leader but no progress.
+    pub fn standstill_sums(&self) -> StandstillSums {
+        StandstillSums::new(&self.standstills)
     }
+
+    /// The phases that overlap an outage of the clients, in order of time.
+    pub fn phases_of(&self, outage: &ClientOutage) -> &[Outage] {
+        let first = self.outages.partition_point(|phase| phase.end() <= outage.from);
+        let end = self.outages.partition_point(|phase| phase.from < outage.to);
+        &self.outages[first..end.max(first)]
+    }
+
+    /// The group with the longest time without service; of several, the one with the lowest share of
+    /// operations done.
+    pub fn worst_group(&self) -> Option<&GroupService> {
+        let asked = self.groups.iter().filter(|group| group.invoked > 0);
+        asked.min_by(|a, b| b.downtime().cmp(&a.downtime()).then_with(|| by_share(a, b)))
+    }
+
+    /// The group with the lowest share of operations done.
+    pub fn least_served_group(&self) -> Option<&GroupService> {
+        self.groups.iter().filter(|group| group.invoked > 0).min_by(|a, b| by_share(a, b))
+    }
+}
+
+/// The catch-ups that were over before committed entries were replaced. From then on, reaching an index does
+/// not mean to have its entry.
+fn until_logs_diverged(mut catch_ups: Vec<CatchUp>, checks: &[Check]) -> Vec<CatchUp> {
+    let chain = checks.iter().find(|check| check.name == Property::CommittedChain.name());
+    if let Some(Check { verdict: Verdict::Violated(violation), .. }) = chain {
+        catch_ups.retain(|catch_up| catch_up.to < violation.time);
+    }
+    catch_ups
+}
+
+fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
+    (u128::from(a.done) * u128::from(b.invoked)).cmp(&(u128::from(b.done) * u128::from(a.invoked)))
 }

@@ -149,3 +149,8 @@ pub(super) fn excuse(
         || matches!(check.verdict, Verdict::Violated(_)) && waivers.iter().any(|waiver| waiver.covers(check));
     expectations::excuse(check, checks, expected).or_else(|| is_waived().then_some(Excuse::Waived))
 }
+
+/// The waiver of this check's rule; none if there is none, or the rule was violated before it applied.
+pub(super) fn waiver<'a>(check: &Check, waivers: &'a [Waiver]) -> Option<&'a Waiver> {
+    waivers.iter().find(|waiver| check.name != DATA_SAFETY && waiver.covers(check))
+}

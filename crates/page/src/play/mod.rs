@@ -259,9 +259,9 @@ fn record(plan: &Plan, mut recorder: Recorder, examiner: &mut Examiner) -> Resul
         return Err(limits::too_many_events());
     }
 
-    let report = run.extended_report();
+    let report = run.report();
     let sheet = Sheet::with_effort(plan, &report, recorder, Additions::default(), Effort::Quick);
-    Ok((report.report, sheet))
+    Ok((report, sheet))
 }
 
 fn pre_vote(plan: &Plan) -> Vec<(u64, bool)> {

@@ -1,10 +1,10 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
 
 use crate::experiment::metric::{DOWNTIME, LEADER_CHANGES, LEADERLESS};
-use crate::experiment::{Metric, SIDE_EFFECT_ERROR, Trial, Trials};
+use crate::experiment::{Metric, SIDE_EFFECT_ERROR, Trials};
 use crate::explain::remedy::Setting;
 use serde::Serialize;
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::report::RunVerdict;
 
 /// The results of a setting in the whole scenario, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,11 +28,6 @@ impl Rehearsal {
     /// No run yet.
     pub fn new(setting: Setting) -> Self {
         Self { setting, trials: Trials::default() }
-    }
-
-    /// Adds the run with the next seed.
-    pub fn add(&mut self, report: &Report) {
-        self.trials.0.push(Trial::of_plain(report));
     }
 
     /// Number of runs.
@@ -80,6 +75,7 @@ impl Rehearsal {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::Trial;
     use squall_core::time::Duration;
 
     /// A rehearsal of runs with this verdict, number of leader changes and time without a leader.

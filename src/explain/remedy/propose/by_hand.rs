@@ -18,18 +18,13 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, ClientGroup, Clients, End, Fault, GroupName, Plan, Target};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, FaultSource, Setting};
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
 /// Only this many suspects are acted on, those that did most harm. Each proposal costs runs.
 const MOST_SUSPECTS: usize = 3;
 
 /// Proposes steps on the nodes that did most harm in a run.
-pub(super) fn propose(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     let blamed: Vec<&Suspect<'_>> =
         suspects.nodes.iter().filter(|suspect| belongs_to_machine(suspect.culprit)).collect();
 

@@ -11,7 +11,7 @@ use squall_core::plan::{Action, End, Fault, Plan, Start};
 use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
-use squall_judges::report::{ExtendedReport, FaultSpan};
+use squall_judges::report::{FaultSpan, Report};
 
 /// The time that an operator needs to notice a fault and to act on it.
 pub(super) const REACTION: Duration = Duration::from_secs(1);
@@ -43,7 +43,7 @@ pub(crate) enum Step {
 /// One blamed node, the *suspect*, in its run.
 pub(super) struct Case<'a> {
     pub(super) plan: &'a Plan,
-    pub(super) report: &'a ExtendedReport,
+    pub(super) report: &'a Report,
     /// All blamed nodes of the run, the suspect among them.
     pub(super) blamed: &'a [&'a Suspect<'a>],
     pub(super) suspect: &'a Suspect<'a>,
@@ -164,7 +164,7 @@ impl Case<'_> {
 }
 
 /// The members of the cluster at this time of a run.
-pub(super) fn members_at(plan: &Plan, report: &ExtendedReport, at: Time) -> Members {
+pub(super) fn members_at(plan: &Plan, report: &Report, at: Time) -> Members {
     match report.memberships.iter().rfind(|(since, _)| *since <= at) {
         Some((_, members)) => *members,
         None => plan.cluster.members(),
@@ -172,7 +172,7 @@ pub(super) fn members_at(plan: &Plan, report: &ExtendedReport, at: Time) -> Memb
 }
 
 /// The leader just before this time.
-pub(super) fn leader_at(report: &ExtendedReport, at: Time) -> Option<NodeId> {
+pub(super) fn leader_at(report: &Report, at: Time) -> Option<NodeId> {
     let mut leaderships = report.leaderships.iter();
     let leadership = leaderships.find(|leadership| leadership.from < at && at <= leadership.to)?;
     Some(leadership.leader)

@@ -7,7 +7,7 @@ use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::plan::{Clients, Expectation, Plan, Sessions};
 use squall_core::time::Duration;
 use squall_core::trace::Setting;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
 /// More patient clients wait this many times as long.
 const MORE_PATIENCE: u64 = 4;
@@ -17,12 +17,7 @@ const MORE_PATIENCE: u64 = 4;
 const TIMEOUTS_IN_DOWNTIME: u64 = 4;
 
 /// Proposes changes to the endpoints and timeouts of clients.
-pub(super) fn propose(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     if plan.clients.is_some() {
         add_endpoints(plan, suspects, proposals);
         shorten_timeout(plan, suspects, proposals);
@@ -87,7 +82,7 @@ fn shorten_timeout(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposa
 
 /// Proposes that clients wait longer for an answer, if operations failed although they were repeated. Clients
 /// that ask again sooner than a slow cluster can answer use up their retries.
-fn retry_later(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
+fn retry_later(plan: &Plan, report: &Report, proposals: &mut Proposals<'_>) {
     let Some(Clients { retry_after: Some(wait), timeout, .. }) = plan.clients else { return };
     let was_repeated = report.counters.requests_sent > report.service.invoked;
 
@@ -116,7 +111,7 @@ fn allowed_downtime(plan: &Plan) -> Option<Duration> {
 /// Proposes that clients try another node sooner, and that they give an operation up later.
 fn change_client_timeouts(
     plan: &Plan,
-    report: &ExtendedReport,
+    report: &Report,
     suspects: &Suspects<'_>,
     proposals: &mut Proposals<'_>,
 ) {

@@ -19,7 +19,7 @@ use crate::explain::remedy::Setting;
 use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_judges::report::{ExtendedReport, FaultSpan, Report, RunVerdict};
+use squall_judges::report::{FaultSpan, Report, RunVerdict};
 
 /// The name and the cost of the remedy for `vote_ignores_logs`.
 pub(crate) const LOG_CHECK: (&str, &str) =
@@ -228,25 +228,15 @@ impl Remedy {
     }
 }
 
-/// Everything that can be tried against the outages of this run.
-///
-/// A `Report` names only the main fault of each outage and lag, so the measures on nodes are aimed at the
-/// nodes that this fault hit.
-pub fn measures(plan: &Plan, report: &Report) -> Vec<Measure> {
-    let report = ExtendedReport::from(report.clone());
-    let suspects = Suspects::without_blame(&report);
-    without_costs(propose_all(plan, &report, &suspects).into_remedies())
-}
-
 /// Everything that can be tried against what is blamed in this run, and against the `usual` faults, which are
 /// blamed with most other seeds.
-pub(crate) fn remedies(plan: &Plan, report: &ExtendedReport, usual: &[FaultSource]) -> Vec<Remedy> {
+pub(crate) fn remedies(plan: &Plan, report: &Report, usual: &[FaultSource]) -> Vec<Remedy> {
     let suspects = Suspects::new(plan, report, usual);
     propose_all(plan, report, &suspects).into_remedies()
 }
 
 /// Only those of the [`remedies`] that are [aimed](Remedy::is_aimed).
-pub(crate) fn aimed_remedies(plan: &Plan, report: &ExtendedReport, usual: &[FaultSource]) -> Vec<Remedy> {
+pub(crate) fn aimed_remedies(plan: &Plan, report: &Report, usual: &[FaultSource]) -> Vec<Remedy> {
     let suspects = Suspects::new(plan, report, usual);
     propose_aimed(plan, report, &suspects).into_remedies()
 }
@@ -281,7 +271,7 @@ fn without_costs(remedies: Vec<Remedy>) -> Vec<Measure> {
 }
 
 /// Gathers the proposals of all kinds.
-fn propose_all<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<'_>) -> Proposals<'a> {
+fn propose_all<'a>(plan: &'a Plan, report: &Report, suspects: &Suspects<'_>) -> Proposals<'a> {
     // Any other change would only hide that votes are unsafe, as pre-vote does for a follower that returns.
     if plan.cluster.raft.quirks.vote_ignores_logs && report.verdict == RunVerdict::Safety {
         let mut proposals = Proposals::new(plan);
@@ -303,7 +293,7 @@ fn propose_all<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<
     proposals
 }
 
-fn propose_aimed<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<'_>) -> Proposals<'a> {
+fn propose_aimed<'a>(plan: &'a Plan, report: &Report, suspects: &Suspects<'_>) -> Proposals<'a> {
     let mut proposals = Proposals::new(plan);
     by_hand::propose(plan, report, suspects, &mut proposals);
     schedule::propose(plan, report, suspects, &mut proposals);

@@ -10,9 +10,9 @@ use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Plan, Target};
 use squall_core::time::Duration;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
-pub(super) fn propose(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
+pub(super) fn propose(plan: &Plan, report: &Report, proposals: &mut Proposals<'_>) {
     move_leader(plan, report, proposals);
     prefer_near_leaders(plan, proposals);
     if let Some(Remedy { measure, cost, .. }) = without_witnesses(plan) {
@@ -39,7 +39,7 @@ pub(crate) fn without_witnesses(plan: &Plan) -> Option<Remedy> {
 }
 
 /// Proposes to replace the leader that led longest, if another voter would answer sooner.
-fn move_leader(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
+fn move_leader(plan: &Plan, report: &Report, proposals: &mut Proposals<'_>) {
     let Some(longest) = report.leaderships.iter().max_by_key(|term| term.to.since(term.from)) else { return };
     let voters = members_at(plan, report, longest.from).voters;
     let time = |leader: &NodeId| time_for_write(plan, voters, *leader);

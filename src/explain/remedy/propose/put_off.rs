@@ -14,7 +14,7 @@ use super::suspects::Suspects;
 use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{ExtendedReport, FaultSpan};
+use squall_judges::report::{FaultSpan, Report};
 
 /// A blamed fault that an operator should have waited for.
 struct Trouble<'a> {
@@ -25,12 +25,7 @@ struct Trouble<'a> {
 
 /// Finds the first blamed step that began during other blamed trouble, and proposes to put off that step and
 /// all later ones.
-pub(super) fn propose(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     let blamed: Vec<&FaultSpan> = suspects.nodes.iter().filter_map(|suspect| suspect.fault).collect();
     let steps = operator_steps(report);
 
@@ -47,7 +42,7 @@ pub(super) fn propose(
 /// Proposes to make these steps only after the trouble is over, or not at all if it never is.
 fn propose_to_wait(
     plan: &Plan,
-    report: &ExtendedReport,
+    report: &Report,
     steps: &[Step<'_>],
     trouble: &Trouble<'_>,
     proposals: &mut Proposals<'_>,
@@ -77,11 +72,7 @@ fn propose_to_wait(
 ///
 /// For example, the step stops n2 at 5 s, while n3 has been down since 2 s and catches up only at 9 s. This
 /// returns n3's crash, which is over at 9 s.
-fn longest_trouble_at<'a>(
-    step: &Step<'_>,
-    blamed: &[&'a FaultSpan],
-    report: &ExtendedReport,
-) -> Option<Trouble<'a>> {
+fn longest_trouble_at<'a>(step: &Step<'_>, blamed: &[&'a FaultSpan], report: &Report) -> Option<Trouble<'a>> {
     let end_of_run = Time::ZERO + report.simulated;
     let mut troubles = Vec::new();
     for &fault in blamed {
@@ -103,7 +94,7 @@ fn longest_trouble_at<'a>(
 }
 
 /// When a fault was over and its nodes had caught up; the end of the run if that never came.
-pub(super) fn recovery_time(report: &ExtendedReport, fault: &FaultSpan) -> Time {
+pub(super) fn recovery_time(report: &Report, fault: &FaultSpan) -> Time {
     let end_of_run = Time::ZERO + report.simulated;
 
     // An order, such as a handover, has no end of its own: it is over once it is given.
@@ -122,17 +113,16 @@ pub(super) fn recovery_time(report: &ExtendedReport, fault: &FaultSpan) -> Time 
 }
 
 /// Whether an operator can see at this time that a fault keeps a member out of service.
-fn awaits_repair(report: &ExtendedReport, fault: &FaultSpan, at: Time) -> bool {
+fn awaits_repair(report: &Report, fault: &FaultSpan, at: Time) -> bool {
     // A node that the operator has stopped for good is not missing.
     if is_down_for_good(fault) {
         return !fault.action.is_planned();
     }
 
     // A node that runs is out of service if it has lagged for long enough to be noticed.
-    report.lags_with_blame().any(|lag| {
-        let is_noticed = lag.period.from + REACTION <= at && lag.period.to.is_none_or(|to| to > at);
-        is_noticed
-            && lag.blame.is_some_and(|blame| blame.faults().any(|blamed| blamed.source == fault.source))
+    report.lags.iter().any(|lag| {
+        let is_noticed = lag.from + REACTION <= at && lag.to.is_none_or(|to| to > at);
+        is_noticed && lag.blame.faults().any(|blamed| blamed.source == fault.source)
     })
 }
 

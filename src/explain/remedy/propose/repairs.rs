@@ -16,15 +16,10 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::{End, Plan};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, FaultSource, Hindered};
-use squall_judges::report::{ExtendedReport, FaultSpan};
+use squall_judges::report::{FaultSpan, Report};
 
 /// Proposes one repair for each kind of blamed fault.
-pub(super) fn propose(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     let blamed = || report.faults.iter().filter(|fault| suspects.blames_fault(fault.source));
     let kinds: SortedSet<ActionKind> = blamed().map(|fault| fault.action).collect();
     for kind in kinds {

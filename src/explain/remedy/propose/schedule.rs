@@ -12,7 +12,7 @@ use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Fault, Hits, Plan, Target};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 
 /// Only this many pairs of steps are tried in the other order. Each proposal costs runs.
 const MOST_SWAPS: usize = 3;
@@ -31,18 +31,13 @@ pub(crate) enum Change {
 /// The operator's work in a run.
 struct Work<'a> {
     plan: &'a Plan,
-    report: &'a ExtendedReport,
+    report: &'a Report,
     /// In order of time; at least one.
     steps: Vec<Step<'a>>,
 }
 
 /// Proposes other schedules, if any step of the operator is blamed.
-pub(super) fn propose(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     let is_blamed = |step: &Step<'_>| suspects.blames_fault(step.fault.source);
     let work = Work { plan, report, steps: operator_steps(report) };
     if !work.steps.iter().any(is_blamed) {

@@ -5,7 +5,7 @@ use squall_core::plan::{End, Expectation, Fault, Milestone, Moment, Plan, Span, 
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_judges::report::format::counted;
-use squall_judges::report::{ExtendedReport, FaultSpan};
+use squall_judges::report::{FaultSpan, Report};
 
 /// A scripted step of the operator, as it happened in the run.
 #[derive(Clone, Copy)]
@@ -47,7 +47,7 @@ impl Step<'_> {
 }
 
 /// The scripted steps that the operator made in a run, in order of time.
-pub(super) fn operator_steps(report: &ExtendedReport) -> Vec<Step<'_>> {
+pub(super) fn operator_steps(report: &Report) -> Vec<Step<'_>> {
     let mut steps = Vec::new();
     for fault in report.faults.iter().filter(|fault| fault.action.is_planned() || is_maintenance(fault)) {
         if let FaultSource::Fault(place) = fault.source

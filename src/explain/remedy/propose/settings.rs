@@ -16,7 +16,7 @@ use squall_core::replica::Flow;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_core::trace::{Channel, Setting};
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use std::num::{NonZeroU32, NonZeroU64};
 
 /// A limit is raised by this factor, which is large enough to show whether the limit matters.
@@ -26,12 +26,7 @@ pub(super) const TENFOLD: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
 const FAST_FLUSH: Duration = Duration::from_millis(1);
 
 /// Proposes changes to all settings that may have had a part in the run's trouble.
-pub(super) fn propose(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     overload::propose(plan, suspects, proposals);
 
     unblock_disks(plan, suspects, proposals);
@@ -68,12 +63,7 @@ fn unblock_disks(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals
 }
 
 /// Proposes fast disks for the nodes whose usual flushes, without any fault, are blamed.
-fn speed_up_disks(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
+fn speed_up_disks(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     let slow = suspects.nodes.iter().filter(|suspect| suspect.culprit == Culprit::Setting(Setting::Flush));
     let mut nodes: NodeSet = slow.map(|suspect| suspect.node).collect();
 
@@ -183,7 +173,7 @@ fn add_breakers(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<
 /// Proposes changes that let followers get their entries sooner.
 fn speed_up_replication(
     plan: &Plan,
-    report: &ExtendedReport,
+    report: &Report,
     suspects: &Suspects<'_>,
     proposals: &mut Proposals<'_>,
 ) {

@@ -12,7 +12,7 @@ use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, FaultSource, Setting};
-use squall_judges::report::{Awaited, Blame, ExtendedReport, FaultSpan, Lag, Share, Source};
+use squall_judges::report::{Awaited, Blame, FaultSpan, Lag, Report, Share, Source};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -82,12 +82,12 @@ impl Harm {
 
 impl<'a> Suspects<'a> {
     /// The suspects of a run. The `usual` faults are those that are blamed with most other seeds.
-    pub(super) fn new(plan: &Plan, report: &'a ExtendedReport, usual: &[FaultSource]) -> Self {
+    pub(super) fn new(plan: &Plan, report: &'a Report, usual: &[FaultSource]) -> Self {
         let mut suspects = Self::default();
-        for outage in report.outages_with_blame() {
-            let period = outage.period.from..outage.period.from + outage.period.length;
+        for outage in &report.outages {
+            let period = outage.from..outage.from + outage.length;
             if !is_usual_first_election(plan, &period) {
-                suspects.add_blame(report, &period, outage.expect_blame());
+                suspects.add_blame(report, &period, &outage.blame);
             }
         }
         for slow in &report.slow_periods {
@@ -95,9 +95,9 @@ impl<'a> Suspects<'a> {
             suspects.clients.extend(&slow.clients);
         }
         let end_of_run = Time::ZERO + report.simulated;
-        for lag in report.lags_with_blame() {
-            let period = lag.period.from..lag.period.to.unwrap_or(end_of_run);
-            suspects.add_blame(report, &period, lag.expect_blame());
+        for lag in &report.lags {
+            let period = lag.from..lag.to.unwrap_or(end_of_run);
+            suspects.add_blame(report, &period, &lag.blame);
         }
         suspects.nodes.sort_shared_by_key(|suspect| Reverse(suspect.harm));
 
@@ -111,23 +111,6 @@ impl<'a> Suspects<'a> {
             (0..).zip(&plan.faults).filter(|(place, _)| suspects.blames_fault(FaultSource::Fault(*place)));
         if blamed.any(|(_, fault)| is_set_off(fault)) {
             report.faults.iter().for_each(|fault| suspects.add_nodes_hit_by(report, fault.source));
-        }
-        suspects
-    }
-
-    /// The suspects of a report that has no blame: the nodes that the main fault of each outage and lag hit.
-    pub(super) fn without_blame(report: &'a ExtendedReport) -> Self {
-        // Such a report does not say what was awaited or whether inboxes were full, so assume all of that.
-        let mut suspects = Self { awaits_entries: true, awaits_operations: true, ..Self::default() };
-        suspects.settings.insert(Setting::Inbox);
-
-        let of_outages = report.outages.iter().filter_map(|outage| outage.fault.as_ref());
-        let of_lags = report.lags.iter().filter_map(|lag| lag.fault.as_ref());
-        let names: SortedSet<&String> = of_outages.chain(of_lags).collect();
-        for name in names {
-            if let Some(fault) = report.faults.iter().find(|fault| fault.name == *name) {
-                suspects.add_nodes_hit_by(report, fault.source);
-            }
         }
         suspects
     }
@@ -157,7 +140,7 @@ impl<'a> Suspects<'a> {
     }
 
     /// Adds the nodes that the first fault of this source hit, unless the source has suspects already.
-    fn add_nodes_hit_by(&mut self, report: &'a ExtendedReport, source: FaultSource) {
+    fn add_nodes_hit_by(&mut self, report: &'a Report, source: FaultSource) {
         let culprit = Culprit::Fault(source);
         if self.nodes.iter().any(|suspect| suspect.culprit == culprit) {
             return;
@@ -173,7 +156,7 @@ impl<'a> Suspects<'a> {
     }
 
     /// Adds all that is blamed for one period of trouble.
-    fn add_blame(&mut self, report: &'a ExtendedReport, period: &Range<Time>, blame: &Blame) {
+    fn add_blame(&mut self, report: &'a Report, period: &Range<Time>, blame: &Blame) {
         self.awaits_operations |= matches!(blame.awaited, Awaited::Operation(_));
         self.awaits_entries |= blame.awaited != Awaited::Votes;
         self.has_retry_storm |= suggests_retry_storm(report, blame);
@@ -228,11 +211,15 @@ impl<'a> Suspects<'a> {
 
 /// The faults that are blamed for outages or slow periods in at least half of these runs. A run can
 /// fail without any such period, so one that failed blames all its faults.
-pub(crate) fn usual_faults(reports: &[&ExtendedReport]) -> Vec<FaultSource> {
+pub(crate) fn usual_faults(reports: &[&Report]) -> Vec<FaultSource> {
     let mut runs_that_blame: BTreeMap<FaultSource, usize> = BTreeMap::new();
     for report in reports {
         // A fault counts once in a run, however many periods it is blamed for.
-        let blames = report.blames.iter().chain(report.slow_periods.iter().map(|slow| &slow.blame));
+        let blames = report
+            .outages
+            .iter()
+            .map(|outage| &outage.blame)
+            .chain(report.slow_periods.iter().map(|slow| &slow.blame));
         let of_periods = blames.flat_map(Blame::faults).map(|fault| fault.source);
         let of_failure = report.faults.iter().filter(|_| report.failed()).map(|fault| fault.source);
         let sources: SortedSet<FaultSource> = of_periods.chain(of_failure).collect();
@@ -246,21 +233,21 @@ pub(crate) fn usual_faults(reports: &[&ExtendedReport]) -> Vec<FaultSource> {
 }
 
 /// Whether clients had trouble in this run, apart from a usual first election.
-pub(crate) fn clients_suffer(plan: &Plan, report: &ExtendedReport) -> bool {
+pub(crate) fn clients_suffer(plan: &Plan, report: &Report) -> bool {
     let mut outages = report.outages.iter().map(|outage| outage.from..outage.from + outage.length);
     outages.any(|period| !is_usual_first_election(plan, &period)) || !report.slow_periods.is_empty()
 }
 
 /// Whether a member lagged until the end of the run, or for another reason than that it was down for a while.
-pub(crate) fn members_suffer(report: &ExtendedReport) -> bool {
+pub(crate) fn members_suffer(report: &Report) -> bool {
     report.lags.iter().any(|lag| lag.to.is_none() || !is_due_to_downtime(report, lag))
 }
 
 /// Whether the fault that explains a lag is one that took the lagging member down.
-fn is_due_to_downtime(report: &ExtendedReport, lag: &Lag) -> bool {
-    let Some(name) = &lag.fault else { return false };
+fn is_due_to_downtime(report: &Report, lag: &Lag) -> bool {
+    let Some(name) = lag.blame.main_fault() else { return false };
     let mut faults = report.faults.iter();
-    faults.any(|fault| fault.name == *name && fault.action.takes_down() && fault.nodes.contains(lag.node))
+    faults.any(|fault| fault.name == name && fault.action.takes_down() && fault.nodes.contains(lag.node))
 }
 
 /// Whether an outage is only the wait for the first leader of a run, and no longer than usual.
@@ -269,7 +256,7 @@ fn is_usual_first_election(plan: &Plan, outage: &Range<Time>) -> bool {
 }
 
 /// The first fault of this source that began between these times, both included.
-fn first_fault(report: &ExtendedReport, source: FaultSource, from: Time, to: Time) -> Option<&FaultSpan> {
+fn first_fault(report: &Report, source: FaultSource, from: Time, to: Time) -> Option<&FaultSpan> {
     let period = from.nanos()..=to.nanos();
     let mut faults = report.faults.iter();
     faults.find(|fault| fault.source == source && fault.from_ns.is_some_and(|began| period.contains(&began)))

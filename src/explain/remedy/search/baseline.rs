@@ -5,13 +5,14 @@
 //! remedy runs as it was proposed**, since that is the plan that the answer names and `--out` writes.
 
 use super::thinning::Thinning;
-use crate::experiment::{Trial, run_variant};
+use crate::experiment::{Trial, run_variant, trial_of_variant};
 use crate::explain::remedy::Remedy;
 use crate::explain::remedy::propose::measures::{aimed_remedies, remedies};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{ExtendedReport, Judges, Livelock};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::{Inquiries, Judges, Livelock, Report};
 use std::num::NonZeroU64;
 use std::sync::OnceLock;
 
@@ -25,7 +26,7 @@ pub(super) struct Baseline {
     thinning: Option<Thinning>,
     cut_to: Option<Cut>,
     pub(super) trial: Trial,
-    pub(super) report: ExtendedReport,
+    pub(super) report: Report,
     /// The remedies as they are aimed in this run.
     aimed: OnceLock<Vec<Remedy>>,
 }
@@ -44,8 +45,10 @@ impl Baseline {
     pub(super) fn new(original: &Plan, number: u64, thinning: Option<Thinning>) -> Self {
         let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
         let loaded = with_load(plan.clone(), thinning);
-        let (trial, report, judges) = run_variant(Judges::new(&loaded), &plan, &loaded);
-        let report = ExtendedReport::new(report, &loaded, &judges, None);
+        let run = Run::new(&loaded).without_digest().judge_with(Judges::new(&loaded));
+        let assessed = run.assess();
+        let trial = trial_of_variant(&plan, &loaded, &assessed, &run.judges);
+        let report = Report::assemble(&loaded, &run.judges, &run.outcome, assessed, Inquiries::default());
         Self {
             plan,
             is_explained: number == 0,

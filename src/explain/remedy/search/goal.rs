@@ -7,7 +7,7 @@ use crate::experiment::{ERROR, Figure, SIDE_EFFECT_ERROR, Trial, Trials, serves_
 use crate::explain::remedy::propose::suspects::{clients_suffer, members_suffer};
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
-use squall_judges::report::{ExtendedReport, RunVerdict};
+use squall_judges::report::{Report, RunVerdict};
 
 /// A gain below this share of the present loss is not worth a change.
 pub(crate) const WORTH: f64 = 0.05;
@@ -46,7 +46,7 @@ impl Goal {
     pub(crate) const PASS: Self = Self { trouble: Trouble::Service, must_pass: true };
 
     /// The goal for this run; `None` if the run had no trouble.
-    pub(crate) fn of_run(plan: &Plan, report: &ExtendedReport) -> Option<Self> {
+    pub(crate) fn of_run(plan: &Plan, report: &Report) -> Option<Self> {
         let must_pass = matches!(report.verdict, RunVerdict::Expectation | RunVerdict::Safety);
         if clients_suffer(plan, report) {
             Some(Self { trouble: Trouble::Service, must_pass })

@@ -27,7 +27,7 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::Progress;
-use squall_judges::report::ExtendedReport;
+use squall_judges::report::Report;
 use std::num::NonZeroU64;
 use std::ops::Range;
 
@@ -54,7 +54,7 @@ pub(crate) struct Request<'a> {
 
 /// Tries the remedies for the run of this report. Returns their race, and its track for further runs; `None`
 /// if interrupted.
-pub(crate) fn try_all<'a>(request: Request<'a>, report: &ExtendedReport) -> Option<(Race, RemedyRuns<'a>)> {
+pub(crate) fn try_all<'a>(request: Request<'a>, report: &Report) -> Option<(Race, RemedyRuns<'a>)> {
     let Request { plan, goal, seeds, runner: Runner { budget, stops_early, .. } } = request;
     let (mut runs, control) = RemedyRuns::begin(request, report)?;
     let mut race = Race::new(goal, remedies(plan, report, &runs.usual), *stops_early);
@@ -110,7 +110,7 @@ pub(crate) struct RemedyRuns<'a> {
 impl<'a> RemedyRuns<'a> {
     /// Chooses the load, and runs the first seeds without a remedy. If the load is thin, it also returns the
     /// run of the first seed under the full one.
-    fn begin(request: Request<'a>, report: &ExtendedReport) -> Option<(Self, Option<Baseline>)> {
+    fn begin(request: Request<'a>, report: &Report) -> Option<(Self, Option<Baseline>)> {
         let Request { plan, goal, runner, .. } = request;
         let budget = runner.budget.clone();
         let mut runs = Self { request, first: Vec::new(), usual: Vec::new(), thinning: None, budget };

@@ -10,7 +10,7 @@ use maud::Markup;
 use squall_core::plan::{Expectation, Plan};
 use squall_fuzzer::failure_modes::{Row, RowId};
 use squall_fuzzer::runner::{Progress, Run};
-use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
+use squall_judges::report::{Judgement, Report, RunVerdict};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Once the pages of runs have this many bytes together, further rows get none. One has up to about 3 MB.
@@ -101,7 +101,7 @@ impl WorstRun {
 }
 
 /// A report without evidence and lost writes, each of which may cost another run.
-fn report_for_pictures(plan: &Plan) -> ExtendedReport {
+fn report_for_pictures(plan: &Plan) -> Report {
     let run = Run::new(plan).without_digest().judge();
-    ExtendedReport::new(run.bare_report(), plan, &run.judges, None)
+    Report::new(plan, &run.judges, &run.outcome)
 }

@@ -12,7 +12,7 @@ use crate::failure_modes::draw::drawn_run::DrawnRun;
 use crate::run::judged::JudgedRun;
 use squall_core::ids::{Index, NodeId, Term};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Expected, Judgement, Judges, Report};
+use squall_judges::report::{Assessment, Expected, Judgement, Judges};
 use std::iter::{successors, zip};
 
 /// The cluster at a checkpoint.
@@ -24,7 +24,7 @@ struct Look {
 }
 
 /// The report and the judges of a run that lasts at least until `earliest`, and may end early after that.
-pub fn judge_drawn(drawn: &DrawnRun, earliest: Time) -> (Report, Judges) {
+pub fn judge_drawn(drawn: &DrawnRun, earliest: Time) -> (Assessment, Judges) {
     let (report, run) = drawn.run_until_decided(earliest.max(drawn.earliest_end()));
     (report, run.judges)
 }
@@ -39,7 +39,7 @@ impl DrawnRun {
     }
 
     /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
-    pub(super) fn run_until_decided(&self, earliest: Time) -> (Report, JudgedRun<'_>) {
+    pub(super) fn run_until_decided(&self, earliest: Time) -> (Assessment, JudgedRun<'_>) {
         let mut checkpoints = self.checkpoints(earliest);
         checkpoints.sort_unstable();
         checkpoints.dedup();
@@ -61,10 +61,10 @@ impl DrawnRun {
 
         // The report of a run that was cut would leave out the expectations.
         let Some(expectations) = decided.filter(|all| all.iter().any(has_failed)) else {
-            return (run.bare_report(), run);
+            return (run.assess(), run);
         };
         let cut = std::mem::take(&mut run.outcome.cut);
-        (Report { expectations, cut, ..run.bare_report() }, run)
+        (Assessment { expectations, cut, ..run.assess() }, run)
     }
 
     /// The start of the faults, and both ends of some judged periods after them, ever further apart.

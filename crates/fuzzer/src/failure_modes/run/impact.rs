@@ -8,7 +8,7 @@ use crate::failure_modes::modes::sizes::SLOW_WRITE;
 use serde::{Deserialize, Serialize};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{Account, Report, ServiceFigures, Window};
+use squall_judges::report::{Account, Assessment, ServiceFigures, Window};
 use std::cmp::max_by_key;
 
 /// The share that stands for all: shares are in parts per billion.
@@ -75,7 +75,7 @@ pub(crate) struct Figures {
 /// A finished run, which gives the figures of any period.
 pub(crate) struct Finished<'a> {
     pub(crate) drawn: &'a DrawnRun,
-    pub(crate) report: &'a Report,
+    pub(crate) report: &'a Assessment,
     pub(crate) account: Account<'a>,
     /// None if it was not measured, as in a run without writes.
     pub(crate) time_to_catch_up: Option<Duration>,

@@ -8,7 +8,7 @@ use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::draw::drawn_run::DrawnRun;
 use crate::failure_modes::modes::row_id::RowId;
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::report::{Assessment, Judgement, RunVerdict};
 
 /// What one seed showed.
 #[derive(Clone, Debug)]
@@ -79,7 +79,7 @@ impl Observation {
 }
 
 impl RunResult {
-    pub(crate) fn new(drawn: &DrawnRun, report: &Report) -> Self {
+    pub(crate) fn new(drawn: &DrawnRun, report: &Assessment) -> Self {
         let judged = drawn.demands.iter().zip(&report.expectations);
         let missed = judged.filter(|(_, expected)| expected.verdict == Judgement::Failed);
         let mut missed: Vec<Demand> = missed.map(|(demand, _)| demand.clone()).collect();

@@ -14,7 +14,7 @@ use crate::run::one::Options;
 use crate::run::repeat;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_judges::report::{CatchUp, Report, RunVerdict};
+use squall_judges::report::{Assessment, CatchUp, RunVerdict};
 
 use crate::explain::run_cost::weighted_events;
 
@@ -22,7 +22,7 @@ use crate::explain::run_cost::weighted_events;
 pub struct SeedRun {
     pub seed: u64,
     pub plan: Plan,
-    pub report: Report,
+    pub report: Assessment,
     pub observation: Observation,
 }
 
@@ -57,7 +57,7 @@ impl SeedRun {
     }
 }
 
-fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Report, Observation) {
+fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Assessment, Observation) {
     let (mut report, run) = drawn.run_until_decided(drawn.earliest_end());
     let end = Time::ZERO + report.simulated;
     if repeat::is_repeated(drawn.plan.seed, drawn.plan.seed) {

@@ -1,7 +1,7 @@
 //! Whether the reads of a run could miss an acknowledged write, and whether one did.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{Report, Waived};
+use squall_judges::report::{Assessment, Waived};
 
 /// The settings don't promise that reads are current.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -14,7 +14,7 @@ pub struct StaleReads {
 
 impl StaleReads {
     /// None if the run's reads had to be current.
-    pub(crate) fn of_run(report: &Report) -> Option<Self> {
+    pub(crate) fn of_run(report: &Assessment) -> Option<Self> {
         let waiver = report.waivers.iter().find(|waiver| waiver.what == Waived::Reads)?;
         Some(Self { seen: report.waived().next().is_some(), why: waiver.why.into() })
     }

@@ -11,7 +11,7 @@ use crate::blame::period::{Period, before, half};
 use crate::blame::stretches::Stretches;
 use crate::blame::ways::Ways;
 use crate::blame::{Awaited, Blame};
-use crate::measure::lags::Lag;
+use crate::measure::lags::LagSpan;
 use crate::measure::ledger::{ALL, Grip, OPEN, Stretch};
 use squall_core::ids::NodeId;
 use squall_core::time::{Duration, Time};
@@ -25,7 +25,7 @@ impl History<'_> {
     ///
     /// Say that n3 is down for 5 s, and then needs 2 s to catch up. The crash is the trigger of the lag, and
     /// is blamed for those 2 s as well.
-    pub(crate) fn blame_lag(&self, lag: &Lag, end: Time) -> Blame {
+    pub(crate) fn blame_lag(&self, lag: &LagSpan, end: Time) -> Blame {
         let inquiry = Inquiry::new(self);
         let member = lag.node;
         let period = Period::new(lag.from, lag.to.unwrap_or(end));
@@ -69,7 +69,7 @@ impl History<'_> {
 
     /// What made the member fall behind: the sources that last kept an entry from it around the beginning of
     /// its lag, as one way. `Ways::NONE` if nothing did.
-    fn ways_at_onset(&self, inquiry: &Inquiry<'_>, lag: &Lag) -> Ways {
+    fn ways_at_onset(&self, inquiry: &Inquiry<'_>, lag: &LagSpan) -> Ways {
         // A lag begins when others commit an entry. The member may have missed it before, or only just after.
         let onset = Period::new(
             before(lag.from, self.max_election_timeout()),
@@ -85,7 +85,7 @@ impl History<'_> {
 
     /// Whether a lag may have waited for the member's state machine. It has not if the member installed no
     /// snapshot, and was still behind long after the last slow work: then it lacked the entries themselves.
-    fn may_await_state_machine(&self, lag: &Lag, period: Period) -> bool {
+    fn may_await_state_machine(&self, lag: &LagSpan, period: Period) -> bool {
         if lag.snapshots > 0 {
             return true;
         }
@@ -110,7 +110,7 @@ fn may_affect(stretch: &Stretch, member: NodeId) -> bool {
 ///
 /// Say that a partition left n3 behind and has healed. If a commit then has to wait for n3, this evidence
 /// leads back to the partition.
-pub(crate) fn lag_as_evidence<'a>(lag: &'a Lag, blame: &'a Blame) -> impl Iterator<Item = Evidence> + 'a {
+pub(crate) fn lag_as_evidence<'a>(lag: &'a LagSpan, blame: &'a Blame) -> impl Iterator<Item = Evidence> + 'a {
     blame.shares.iter().filter_map(|share| {
         // A member that only fails to apply entries stores them all the same.
         let keeps_log_behind = |piece: &&Evidence| !matches!(piece.stretch.channel, Channel::StateMachine(_));

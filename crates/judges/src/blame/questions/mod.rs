@@ -36,7 +36,7 @@ const MAX_DAMAGED_LOGS: usize = 24;
 #[derive(Clone, Copy)]
 pub(super) struct Past<'a> {
     /// The outages before it, in order.
-    pub(super) outages: &'a [(Outage, Blame)],
+    pub(super) outages: &'a [Outage],
     /// The members that were behind at any time of the run, and why.
     pub(super) lags: &'a [Evidence],
 }
@@ -48,7 +48,7 @@ impl Past<'_> {
     /// A way for each source that hindered something in the last outage. No way if that outage ended more
     /// than `max_gap` before `now`.
     fn ways_of_last_outage(self, inquiry: &Inquiry<'_>, now: Time, max_gap: Duration) -> Ways {
-        let Some((outage, blame)) = self.outages.last() else { return Ways::NONE };
+        let Some(outage @ Outage { blame, .. }) = self.outages.last() else { return Ways::NONE };
         if now.since(outage.end()) > max_gap {
             return Ways::NONE;
         }

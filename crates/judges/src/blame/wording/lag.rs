@@ -7,7 +7,7 @@ use super::{Parts, append};
 use crate::blame::Blame;
 use crate::blame::history::History;
 use crate::blame::period::before;
-use crate::measure::lags::Lag;
+use crate::measure::lags::LagSpan;
 use crate::measure::ledger::Grip;
 use crate::words::format::short;
 use squall_core::ids::{NodeId, NodeSet};
@@ -15,7 +15,7 @@ use squall_core::trace::{Channel, Origin, Setting};
 
 impl History<'_> {
     /// Why a member lagged; none if nothing hindered it, and the software did not wait either.
-    pub(crate) fn why_behind(&self, lag: &Lag, blame: &Blame) -> Option<String> {
+    pub(crate) fn why_behind(&self, lag: &LagSpan, blame: &Blame) -> Option<String> {
         // The fault that began the lag may be up to an election timeout older than the lag. From `onset` on
         // it is worded as an event ("n3 crashed"), and before that as a state ("n3 was down").
         let onset = before(lag.from, self.max_election_timeout());
@@ -43,7 +43,7 @@ impl History<'_> {
     }
 
     /// Says that snapshots failed to bring the member up to date, if so.
-    fn trouble_with_snapshots(&self, lag: &Lag, blame: &Blame) -> Option<String> {
+    fn trouble_with_snapshots(&self, lag: &LagSpan, blame: &Blame) -> Option<String> {
         let never_ended = lag.to.is_none();
         if let Some(limit) = self.plan.cluster.raft.quirks.max_snapshots_sent
             && never_ended
@@ -63,7 +63,7 @@ impl History<'_> {
     }
 
     /// Says that the member caught up slowly or not at all while nothing was in its way, if so.
-    fn trouble_with_catching_up(&self, lag: &Lag, blame: &Blame) -> Option<String> {
+    fn trouble_with_catching_up(&self, lag: &LagSpan, blame: &Blame) -> Option<String> {
         let has_ended = lag.to.is_some();
         if has_ended && !blame.is_overdue {
             return None;

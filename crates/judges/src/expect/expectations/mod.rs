@@ -70,8 +70,7 @@ use quorums::Quorums;
 use returns::Returns;
 use serde::Serialize;
 use settled::Settled;
-pub(crate) use shortfall::Measured;
-pub use shortfall::Shortfall;
+pub use shortfall::{Measured, Shortfall};
 use squall_core::check::{Check, Verdict};
 use squall_core::plan::{Expectation, Plan, Property};
 use squall_core::replica::{Members, ReadBy};
@@ -95,6 +94,8 @@ pub struct Expected {
     pub verdict: Judgement,
     /// The evidence for the verdict.
     pub why: String,
+    /// The figures behind the verdict.
+    pub measured: Measured,
 }
 
 impl Expected {
@@ -291,7 +292,13 @@ impl Expectations {
                 Err(Miss::Vacuous(why)) => (Judgement::Vacuous, why),
                 Err(Miss::Waived(why)) => (Judgement::Waived, why),
             };
-            Expected { expectation: *expectation, text: text.clone(), verdict, why }
+            Expected {
+                expectation: *expectation,
+                text: text.clone(),
+                verdict,
+                why,
+                measured: Measured::default(),
+            }
         };
         settled.watches.iter().map(judged).collect()
     }

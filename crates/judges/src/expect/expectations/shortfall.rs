@@ -1,6 +1,6 @@
 //! When an expectation failed and by how much, as data. Shrinking compares runs by it.
 
-use super::{Expectations, Miss, Run, Watch};
+use super::{Expectations, Expected, Judgement, Run, Watch};
 use crate::measure::metrics::Metrics;
 use crate::measure::service::{ClientOutage, Operation, Selection, Window};
 use squall_core::check::{Check, Verdict};
@@ -164,49 +164,47 @@ impl Bursts {
     }
 }
 
-/// The figures behind the result of an expectation.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Measured {
-    pub(crate) has_failed: bool,
-    pub(crate) shortfall: Option<Shortfall>,
+/// The figures behind the result of an expectation. They take time, so only a report has them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Measured {
+    /// When it failed, and by how much; none if it did not fail.
+    pub shortfall: Option<Shortfall>,
     /// The greatest lag in entries, for a `Lag`.
-    pub(crate) greatest_lag: Option<u64>,
+    pub greatest_lag: Option<u64>,
     /// Whether it is a `Downtime` that writes or a group alone would have missed.
-    pub(crate) hides_wait: bool,
+    pub hides_wait: bool,
 }
 
 impl Expectations {
-    /// The figures behind each expectation in a run that ended at `end`.
-    pub(crate) fn measured(
+    /// Fills in the figures behind the `results` of all expectations, in a run that ended at `end`.
+    pub(crate) fn measure(
         &self,
+        results: &mut [Expected],
         end: Time,
         view: &View,
         metrics: &Metrics,
         checks: &[Check],
-    ) -> Vec<Measured> {
+    ) {
         let mut settled = self.clone();
         settled.settle();
         let (election_timeout, moments) = (self.election_timeout, &settled.moments);
         let (account, reigns) = (&metrics.account(end), &metrics.settled().reigns);
         let followed = &self.followed(reigns, metrics, end);
-        let all = settled.watches.iter().map(|(expectation, _, subject, watch)| {
+
+        for (result, (expectation, _, subject, watch)) in results.iter_mut().zip(&settled.watches) {
             let run =
                 Run { end, view, election_timeout, moments, account, reigns, followed, checks, subject };
-            let has_failed = matches!(self.judge(*expectation, watch, &run), Err(Miss::Failed(_)));
+            let has_failed = result.verdict == Judgement::Failed;
             let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
             let hides_wait = match watch {
                 Watch::Downtime(downtime) => !has_failed && downtime.hidden_wait(&run).is_some(),
                 _ => false,
             };
             let shortfall = has_failed.then(|| watch.shortfall(&run)).flatten();
-            Measured {
-                has_failed,
-                shortfall: shortfall.map(|shortfall| shortfall.judged_by(*expectation, &run)),
-                greatest_lag,
-                hides_wait,
-            }
-        });
-        all.collect()
+            let shortfall = shortfall.map(|shortfall| shortfall.judged_by(*expectation, &run));
+            result.measured = Measured { shortfall, greatest_lag, hides_wait };
+        }
     }
 }
 

@@ -46,7 +46,7 @@ fn expecting(expectations: &[Expectation]) -> Plan {
 fn report(s: &Script, expectations: &[Expectation]) -> Report {
     let plan = expecting(expectations);
     let judges = s.play(crate::report::Judges::new(&plan));
-    Report::new(&plan, &judges, Outcome { end: at(10_000), ..Outcome::default() })
+    Report::new(&plan, &judges, &Outcome { end: at(10_000), ..Outcome::default() })
 }
 
 fn expected(s: &Script, expectation: Expectation) -> Expected {
@@ -149,7 +149,7 @@ fn a_moment_that_never_came_shows_nothing() {
     is(&s, Expectation::Progress { during: Span::Fault(SPLIT) }, Vacuous, skipped);
     let calm_never = Plan { settle: None, ..expecting(&[within(1, Moment::Settle)]) };
     let report =
-        Report::new(&calm_never, &s.play(crate::report::Judges::new(&calm_never)), Outcome::default());
+        Report::new(&calm_never, &s.play(crate::report::Judges::new(&calm_never)), &Outcome::default());
     assert_eq!(report.expectations[0].why, "the run has no time from which on every fault is over");
 }
 
@@ -234,7 +234,7 @@ fn only_what_takes_an_entry_is_a_command() {
         let mut plan = expecting(&expectations);
         plan.cluster.raft.reads.by = by;
         let judges = s.play(crate::report::Judges::new(&plan));
-        let report = Report::new(&plan, &judges, Outcome { end: at(10_000), ..Outcome::default() });
+        let report = Report::new(&plan, &judges, &Outcome { end: at(10_000), ..Outcome::default() });
         report.expectations.iter().map(|expected| expected.verdict).collect::<Vec<_>>()
     };
     let mut s = Script::of(3);
@@ -383,7 +383,7 @@ fn goodput(later: &[u64], arrival: Arrival) -> Expected {
     let judges = s.play(crate::report::Judges::new(&plan));
     // Not a whole number of milliseconds.
     let end = at(10_000) + Duration::from_nanos(1);
-    Report::new(&plan, &judges, Outcome { end, ..Outcome::default() }).expectations.remove(0)
+    Report::new(&plan, &judges, &Outcome { end, ..Outcome::default() }).expectations.remove(0)
 }
 
 #[test]

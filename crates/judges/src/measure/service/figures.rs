@@ -83,19 +83,6 @@ pub struct Served {
     pub latency: Option<Summary>,
 }
 
-impl Served {
-    /// The outages and figures of a run that ended at `end`, as far as these sums show them. A plain report
-    /// has no more than that.
-    pub fn estimate(&self, end: Time) -> (Vec<ClientOutage>, ServiceFigures) {
-        let outage =
-            |&Window { from, to }| ClientOutage { from, to, served_reads: false, is_lasting: to == end };
-        let outages: Vec<_> = self.windows.iter().map(outage).collect();
-        let asked = Window { from: if self.invoked > 0 { Time::ZERO } else { end }, to: end };
-        let figures = ServiceFigures::of_outages(&outages, asked);
-        (outages, ServiceFigures { operations: self.invoked, done: self.done, ..figures })
-    }
-}
-
 impl Account<'_> {
     /// The figures of all clients in the whole run.
     pub(crate) fn figures(&self) -> ServiceFigures {

@@ -5,7 +5,7 @@ use crate::measure::fault_sources;
 use crate::measure::faults::FaultSpan;
 use crate::measure::metrics::Metrics;
 use crate::measure::orders::OrderState;
-use crate::report::run_report::Report;
+use crate::report::assessment::Assessment;
 use crate::words::format::{count, counted, short};
 use squall_core::collections::IdMap;
 use squall_core::ids::NodeSet;
@@ -102,14 +102,14 @@ struct Occurrences<'a> {
 }
 
 /// The faults and storms of a plan, in its order. Those that a run did not live to see are left out.
-pub(super) fn of_run<'a>(plan: &'a Plan, metrics: &Metrics, report: &'a Report) -> Vec<PlannedFault<'a>> {
+pub(super) fn of_run<'a>(plan: &'a Plan, metrics: &Metrics, run: &'a Assessment) -> Vec<PlannedFault<'a>> {
     let mut by_source: IdMap<FaultSource, Occurrences<'a>> = IdMap::default();
-    for span in &report.faults {
+    for span in &run.faults {
         let occurrences = by_source.entry(span.source).or_default();
         if span.from_ns.is_some() {
             occurrences.begun.push(span);
         } else {
-            let scripted = report.skipped.iter().find(|(name, _)| *name == span.name);
+            let scripted = run.skipped.iter().find(|(name, _)| *name == span.name);
             occurrences.why_skipped =
                 Some(scripted.map_or("there was no such target, or no leader", |(_, why)| why));
         }
@@ -121,12 +121,12 @@ pub(super) fn of_run<'a>(plan: &'a Plan, metrics: &Metrics, report: &'a Report) 
             OrderState::HandoverRefused(why) => why.to_string(),
             _ => continue,
         };
-        if let Some(span) = order.fault.and_then(|place| report.faults.get(place)) {
+        if let Some(span) = order.fault.and_then(|place| run.faults.get(place)) {
             by_source.entry(span.source).or_default().refusals.push(why);
         }
     }
 
-    let is_whole = report.simulated >= plan.duration;
+    let is_whole = run.simulated >= plan.duration;
     let planned = |(source, action): (FaultSource, &'a Action)| {
         let occurrences = by_source.remove(&source).or_else(|| is_whole.then(Occurrences::default))?;
         let (name, counts) = (metrics.faults.name(source), metrics.acts.of_fault(source, action.kind()));

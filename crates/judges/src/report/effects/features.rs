@@ -7,9 +7,9 @@ use super::defences::{BREAKERS_OF_LEADERS, CHECK_QUORUM, PRE_VOTE, SESSIONS};
 use super::faults;
 use crate::measure::acts::Acts;
 use crate::measure::counters::Counters;
+use crate::report::assessment::Assessment;
 use crate::report::coverage::Point;
 use crate::report::judges::Judges;
-use crate::report::run_report::Report;
 use squall_core::plan::{Action, Event, Plan};
 use squall_core::replica::ReadBy;
 
@@ -113,12 +113,12 @@ impl Feature {
 
     /// The points of the features and the faults that took effect in a run. Unlike its full coverage, they
     /// cost hardly any time.
-    pub fn points_of(plan: &Plan, judges: &Judges, report: &Report) -> Vec<Point> {
+    pub fn points_of(plan: &Plan, judges: &Judges, run: &Assessment) -> Vec<Point> {
         let metrics = judges.metrics();
-        let took_effect = |feature: &&Self| (feature.took_effect)(&report.counters, &metrics.acts);
+        let took_effect = |feature: &&Self| (feature.took_effect)(&run.counters, &metrics.acts);
         let mut points: Vec<Point> = Self::ALL.iter().filter(took_effect).map(Self::point).collect();
 
-        for fault in faults::of_run(plan, metrics, report) {
+        for fault in faults::of_run(plan, metrics, run) {
             let point = Point::Fault(fault.action.kind());
             if !points.contains(&point) && fault.why_idle().is_none() {
                 points.push(point);

@@ -11,7 +11,7 @@ mod features;
 
 pub use features::Feature;
 
-use super::run_report::Report;
+use super::assessment::Assessment;
 use crate::measure::metrics::Metrics;
 use crate::words::format::{count, counted};
 use serde::{Serialize, Serializer};
@@ -69,9 +69,9 @@ impl Effect {
 }
 
 /// The effects of a run's faults in the order of the plan, and then those of its defences.
-pub(super) fn of_run(plan: &Plan, metrics: &Metrics, report: &Report) -> Vec<Effect> {
-    let faults = faults::of_run(plan, metrics, report);
-    let mut effects: Vec<Effect> = faults.iter().map(|fault| fault.effect(report.end())).collect();
+pub(super) fn of_run(plan: &Plan, metrics: &Metrics, run: &Assessment) -> Vec<Effect> {
+    let faults = faults::of_run(plan, metrics, run);
+    let mut effects: Vec<Effect> = faults.iter().map(|fault| fault.effect(run.end())).collect();
     effects.extend(defences::ALL.iter().filter_map(|defence| defence.effect(plan, &metrics.acts)));
     effects.extend(of_blank_disks(metrics));
     effects
@@ -89,18 +89,6 @@ fn of_blank_disks(metrics: &Metrics) -> Option<Effect> {
             .into(),
         counts: vec![(Act::KeptSilent, starts)],
     })
-}
-
-/// The effects that a report shows without its plan and its judges.
-pub(super) fn of_skipped_faults(report: &Report) -> Vec<Effect> {
-    let effect = |(name, why): &(String, &str)| Effect {
-        name: name.clone(),
-        action: report.faults.iter().find(|fault| fault.name == *name).map(|fault| fault.action),
-        took_effect: false,
-        text: skipped(why),
-        counts: Vec::new(),
-    };
-    report.skipped.iter().map(effect).collect()
 }
 
 fn skipped(why: &str) -> String {

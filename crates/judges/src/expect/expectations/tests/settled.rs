@@ -133,7 +133,7 @@ fn a_bound_longer_than_the_run_before_it_hides_no_commit() {
     let settle = Some(Settle::at(at(1000)));
     let plan = Plan { settle, ..expecting(&[expectation]) };
     let judges = s.play(crate::report::Judges::new(&plan));
-    let report = Report::new(&plan, &judges, Outcome { end: at(10_000), ..Outcome::default() });
+    let report = Report::new(&plan, &judges, &Outcome { end: at(10_000), ..Outcome::default() });
     let why = "n1 n2 n3 agreed by 1s and had applied entry 2 by 1.2s, in term 1 at the end";
     assert_eq!((report.expectations[0].verdict, report.expectations[0].why.as_str()), (Held, why));
 }

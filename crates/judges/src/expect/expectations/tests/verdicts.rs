@@ -68,7 +68,7 @@ fn what_can_not_be_decided_is_no_pass_and_no_failure() {
     let mut plan = expecting(&[]);
     plan.cluster.raft.reads.by = ReadBy::Local;
     let judges = in_doubt().play(crate::report::Judges::new(&plan));
-    let waived = Report::new(&plan, &judges, Outcome { end: at(10_000), ..Outcome::default() });
+    let waived = Report::new(&plan, &judges, &Outcome { end: at(10_000), ..Outcome::default() });
     assert_ne!(waived.verdict, RunVerdict::Undecided);
 }
 
@@ -87,7 +87,7 @@ fn what_is_expected_to_hold_has_to_be_examined() {
     let local = Report::new(
         &plan,
         &s.play(crate::report::Judges::new(&plan)),
-        Outcome { end: at(10_000), ..Outcome::default() },
+        &Outcome { end: at(10_000), ..Outcome::default() },
     );
     assert_eq!(
         (local.verdict, local.waivers.len()),

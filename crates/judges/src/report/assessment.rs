@@ -1,0 +1,222 @@
+//! The verdict on one run, without the parts of a report that take long to find.
+
+use super::data_safety::{self, DATA_SAFETY};
+use super::judges::Judges;
+use super::verdict::{self, Livelock, Outcome, RunVerdict, failures, gravest};
+use crate::blame;
+use crate::expect::expectations::{Excuse, Expected, Judgement};
+use crate::expect::untested::{Tested, Untested};
+use crate::expect::vacuity;
+use crate::expect::waivers::{self, Waived, Waiver};
+use crate::measure::counters::Counters;
+use crate::measure::elections::{self, Election};
+use crate::measure::faults::FaultSpan;
+use crate::measure::leadership::Leadership;
+use crate::measure::metrics::Metrics;
+use crate::measure::service::Served;
+use crate::words::format;
+use squall_core::check::{Check, Property, Verdict};
+use squall_core::plan::{Expectation, Plan};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Digest};
+
+/// The verdict on a run, with the few figures that fuzzing, shrinking and tables read.
+///
+/// These make thousands of runs and print none of them, so they don't pay for a [`Report`](super::Report).
+/// Each field is explained at the report's field of the same name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "`Report` documents the same fields")]
+pub struct Assessment {
+    pub verdict: RunVerdict,
+    pub digest: Digest,
+    pub panicked: Option<String>,
+    pub livelock: Option<Livelock>,
+    pub cut: bool,
+    pub nondeterminism: Option<String>,
+    pub checks: Vec<Check>,
+    pub waivers: Vec<Waiver>,
+    /// Nothing is [measured](Expected::measured) for them.
+    pub expectations: Vec<Expected>,
+    pub lacking: Option<String>,
+    pub untested: Vec<Untested>,
+    pub mistakes: Vec<String>,
+    pub faults: Vec<FaultSpan>,
+    pub skipped: Vec<(String, &'static str)>,
+    pub elections: Vec<Election>,
+    pub leaderships: Vec<Leadership>,
+    pub service: Served,
+    pub counters: Counters,
+    pub simulated: Duration,
+    pub events: u64,
+}
+
+impl Assessment {
+    /// Assesses a run of `plan` that is over.
+    pub fn new(plan: &Plan, judges: &Judges, outcome: &Outcome) -> Self {
+        let (metrics, end) = (judges.metrics(), outcome.end);
+        let cut = outcome.cut || outcome.is_at_limit();
+        let (faults, counters, service) = (metrics.faults(), metrics.counters(), metrics.service(end));
+
+        let mut checks = judges.verdicts();
+        let waivers = waivers::waivers(plan, &faults, metrics.first_believed(), metrics.clocks.apart());
+        let mut expectations = judges.expected(end, &checks);
+        if cut {
+            // Expectations are about the whole run. Keep only those that excuse a violation.
+            expectations.retain(|expected| {
+                matches!(expected.expectation, Expectation::Violates(_))
+                    && expected.verdict == Judgement::Held
+            });
+        }
+
+        // A run that fails by one of Raft's own rules needs no further reason.
+        if failures(&checks, &expectations, &waivers).next().is_none() {
+            checks.extend(judges.audit().and_then(|audit| data_safety::broken_by(audit, judges.view())));
+        }
+
+        let (skipped, orders) =
+            (metrics.faults.skipped(plan), metrics.faults.orders.all(&metrics.memberships));
+        let tested =
+            Tested { plan, expectations: &expectations, faults: &faults, skipped: &skipped, orders: &orders };
+        let untested = tested.untested();
+        let lacking = vacuity::lacking(plan, (&counters, &service), &checks, &expectations).filter(|_| !cut);
+        let verdict = gravest(outcome, (&checks, &expectations, &waivers), lacking.is_some());
+
+        let omissions = metrics.mistakes.seen.omissions(plan, &counters);
+        Self {
+            verdict,
+            digest: outcome.digest,
+            panicked: outcome.panicked.clone(),
+            livelock: outcome.livelock,
+            cut,
+            nondeterminism: outcome.nondeterminism.clone(),
+            checks,
+            waivers,
+            expectations,
+            lacking: lacking.filter(|_| verdict == RunVerdict::Vacuous),
+            untested,
+            mistakes: metrics.mistakes.report(plan, &counters, end, omissions),
+            faults,
+            skipped,
+            elections: metrics.elections(end),
+            leaderships: elections::leaderships(&metrics.settled().reigns, end),
+            service,
+            counters,
+            simulated: end.since(Time::ZERO),
+            events: outcome.events,
+        }
+    }
+
+    /// Takes this as the only run of its scenario. It is no pass then if it left a part untested.
+    pub fn judge_alone(&mut self) {
+        if let (RunVerdict::Pass, Some(untested)) = (self.verdict, self.untested.first()) {
+            (self.verdict, self.lacking) = (RunVerdict::Vacuous, Some(untested.why.clone()));
+        }
+    }
+
+    /// The time for which members lagged, summed over all of them.
+    pub fn time_lagging(&self, plan: &Plan, judges: &Judges) -> Duration {
+        let lags = self.to_blame(plan, judges.metrics()).lag_spans();
+        let lengths = lags.iter().map(|lag| lag.to.unwrap_or(self.end()).since(lag.from));
+        lengths.fold(Duration::ZERO, Duration::saturating_add)
+    }
+
+    /// The parts of the run that blame is found from.
+    pub(super) fn to_blame<'a>(&'a self, plan: &'a Plan, metrics: &'a Metrics) -> blame::Run<'a> {
+        let Self { faults, elections, leaderships, counters, .. } = self;
+        let omissions = metrics.mistakes.seen.omissions(plan, counters);
+        blame::Run { plan, metrics, faults, elections, leaderships, omissions, end: self.end() }
+    }
+
+    /// When the run ended.
+    pub fn end(&self) -> Time {
+        Time::ZERO + self.simulated
+    }
+
+    /// Whether the verdict is anything but a pass.
+    pub fn failed(&self) -> bool {
+        self.verdict != RunVerdict::Pass
+    }
+
+    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without
+    /// breaking one.
+    pub fn may_have_lost_writes(&self) -> bool {
+        use ActionKind::{Amnesia, CopyDisk, Diverge, Reinstall, Wipe};
+        let is_broken = |check: &Check| {
+            matches!(check.verdict, Verdict::Violated(_)) && check.name != Property::Linearizability.name()
+        };
+        let destroys =
+            |fault: &FaultSpan| matches!(fault.action, Amnesia | CopyDisk | Diverge | Reinstall | Wipe);
+        let is_misled = self.waivers.iter().any(|waiver| waiver.what == Waived::SafetyOfTheLiving);
+        self.service.done > 0
+            && (self.checks.iter().any(is_broken) || self.faults.iter().any(destroys) || is_misled)
+    }
+
+    /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.
+    pub fn stop_at_limit(&self) -> Option<&str> {
+        self.panicked.as_deref().filter(|message| message.starts_with(Outcome::AT_LIMIT))
+    }
+
+    /// The reason for the verdict, in a few words; none for a pass.
+    pub fn reason(&self) -> Option<String> {
+        let failures = self.checks.iter().filter(|check| self.excuse(check).is_none());
+        let violated = failures.filter_map(|check| match &check.verdict {
+            Verdict::Violated(violation) => Some((violation.record, check.name, violation)),
+            _ => None,
+        });
+        let first = violated.min_by_key(|(record, name, _)| (*record, *name));
+        let expected = |verdict| {
+            let first = self.expectations.iter().find(|expected| expected.verdict == verdict);
+            first.map(|expected| expected.text.clone())
+        };
+        match self.verdict {
+            RunVerdict::Pass => None,
+            RunVerdict::Vacuous => expected(Judgement::Vacuous).or_else(|| self.lacking.clone()),
+            RunVerdict::Undecided => {
+                let mut undecided =
+                    self.checks.iter().filter(|it| matches!(it.verdict, Verdict::Undecided(_)));
+                let rule = undecided.find(|check| self.waiver(check).is_none()).map(|check| check.name);
+                self.stop_at_limit().and_then(|stop| stop.lines().next()).or(rule).map(str::to_owned)
+            }
+            RunVerdict::Expectation => expected(Judgement::Failed),
+            RunVerdict::Safety => first.map(|(_, name, violation)| match name {
+                DATA_SAFETY => violation.message.clone(),
+                _ => format!("{name} at {}", format::rounded(violation.time)),
+            }),
+            RunVerdict::Panicked => match (&self.panicked, first) {
+                (Some(why), _) if self.stop_at_limit().is_none() => {
+                    Some(why.lines().next().unwrap_or_default().to_owned())
+                }
+                (_, first) => {
+                    first.map(|(_, _, it)| format!("{} at {}", it.message, format::rounded(it.time)))
+                }
+            },
+            RunVerdict::Livelock => Some(match self.livelock {
+                Some(Livelock::Events(most)) => {
+                    format!(
+                        "it took all of its {} events by {}",
+                        format::count(most),
+                        format::rounded(self.end())
+                    )
+                }
+                _ => format!("time stopped passing at {}", format::rounded(self.end())),
+            }),
+            RunVerdict::Nondeterminism => Some("a second run made other records".into()),
+        }
+    }
+
+    /// Why the violation that this check found is no failure of the run; none if it found none, or if it is
+    /// one.
+    pub fn excuse(&self, check: &Check) -> Option<Excuse> {
+        verdict::excuse(check, &self.checks, &self.expectations, &self.waivers)
+    }
+
+    /// The checks that found a violation after their rule was waived.
+    pub fn waived(&self) -> impl Iterator<Item = &Check> {
+        self.checks.iter().filter(|check| self.excuse(check) == Some(Excuse::Waived))
+    }
+
+    /// The waiver of this check's rule; none if there is none, or the rule was violated before it applied.
+    pub fn waiver(&self, check: &Check) -> Option<&Waiver> {
+        verdict::waiver(check, &self.waivers)
+    }
+}
