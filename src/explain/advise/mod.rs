@@ -13,9 +13,9 @@
 //! with long ones the cluster has no leader for long after a crash, and with short ones it replaces healthy
 //! leaders needlessly.
 //!
-//! 1. A `grid` of [`Setting`]s is derived from the scenario's latencies.
-//! 2. The `search` gives each setting two `calm_trials`, without the scenario's faults: one with a [`crash`]
-//!    of the leader, and a [`quiet`] one. It begins with a few seeds, and adds more for as long as a setting
+//! 1. A `grid` of `Setting`s is derived from the scenario's latencies.
+//! 2. The `search` gives each setting two `calm_trials`, without the scenario's faults: one with a `crash`
+//!    of the leader, and a `quiet` one. It begins with a few seeds, and adds more for as long as a setting
 //!    is [`promising`]. The results are a [`Tried`] for each setting.
 //! 3. People have to weigh the two costs, so the advice shows the *front*: all settings that no other beats
 //!    in both. The `choice` of one setting prefers the closest to the present one among those that tie, so
@@ -42,15 +42,12 @@ mod deployment;
 mod means;
 mod timers;
 
-pub(crate) use crate::explain::remedy::propose::measures::{Measure, other_options, other_timers};
-pub(crate) use crate::explain::remedy::timers::calm_trials::{crash, horizon, quiet};
-pub(crate) use crate::explain::remedy::timers::setting::{Setting, one_way};
 pub(crate) use deployment::hindsight::Hindsight;
 pub(crate) use deployment::{Conditions, Deployment, Scope};
 pub(crate) use means::{Means, spared_downtime};
-pub(crate) use timers::advice::{Advice, AsItStands, OfSetting, Versus};
+pub(crate) use timers::advice::{Advice, AsItStands};
 pub(crate) use timers::choice::{FIRST, better, promising};
-pub(crate) use timers::grid::{grid, thesis_rule};
+pub(crate) use timers::grid::thesis_rule;
 pub(crate) use timers::recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub(crate) use timers::rehearsal::{Rehearsal, RuledOut};
 pub(crate) use timers::search::{NoAdvice, Request, Search};

@@ -25,7 +25,7 @@ const HOUR: f64 = 3.6e12;
 
 /// The results of a setting.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct OfSetting {
+pub(crate) struct OfSetting {
     /// The setting.
     #[serde(flatten)]
     pub setting: Setting,
@@ -58,7 +58,7 @@ pub struct OfSetting {
 
 /// A paired difference.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Versus {
+pub(crate) struct Versus {
     /// The mean, in nanoseconds.
     pub mean_ns: f64,
     /// Its 95 % confidence interval.
@@ -67,7 +67,7 @@ pub struct Versus {
 
 /// The results of all settings.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Advice {
+pub(crate) struct Advice {
     /// The scenario's name.
     pub scenario: String,
     /// The mean latency from voter to voter.
@@ -122,7 +122,7 @@ pub struct Advice {
 
 /// Runs of the whole scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct AsItStands {
+pub(crate) struct AsItStands {
     /// Number of runs.
     pub runs: u64,
     /// Number of runs that failed.
@@ -136,7 +136,7 @@ fn both_in_nanos<S: Serializer>(times: &(Duration, Duration), to: S) -> Result<S
 
 impl Advice {
     /// Evaluates the trials of a plan's settings, its own among them.
-    pub fn new(plan: &Plan, first_seed: u64, tried: &[Tried], left_out: Vec<String>) -> Self {
+    pub(crate) fn new(plan: &Plan, first_seed: u64, tried: &[Tried], left_out: Vec<String>) -> Self {
         let present = tried.iter().find(|results| results.setting == Setting::of(plan));
         let mut settings: Vec<OfSetting> =
             tried.iter().map(|results| OfSetting::new(results, plan, present)).collect();
@@ -176,7 +176,7 @@ impl Advice {
 
     /// Adds the results of the whole scenario: `advised` is the setting that held there, `ruled_out` those
     /// that did not.
-    pub fn rehearsed(
+    pub(crate) fn rehearsed(
         mut self,
         present: &Rehearsal,
         advised: Option<Setting>,
@@ -196,7 +196,7 @@ impl Advice {
     }
 
     /// The settings on the front, ordered by their time without a leader.
-    pub fn front(&self) -> Vec<&OfSetting> {
+    pub(crate) fn front(&self) -> Vec<&OfSetting> {
         let mut front: Vec<_> = self.settings.iter().filter(|results| results.on_front).collect();
         front.sort_shared_by(|a, b| {
             a.without_ns.total_cmp(&b.without_ns).then_with(|| a.setting.cmp(&b.setting))
@@ -205,28 +205,28 @@ impl Advice {
     }
 
     /// The scenario's own setting.
-    pub fn present(&self) -> Option<&OfSetting> {
+    pub(crate) fn present(&self) -> Option<&OfSetting> {
         self.settings.iter().find(|results| results.is_present)
     }
 
     /// The recommended setting; none if none is significantly better than the present one.
-    pub fn advised(&self) -> Option<&OfSetting> {
+    pub(crate) fn advised(&self) -> Option<&OfSetting> {
         self.settings.iter().find(|results| results.is_advised)
     }
 
     /// The best setting that follows the thesis's rule: with the fewest needless leader changes, then the
     /// shortest time without a leader.
-    pub fn by_rule(&self) -> Option<&OfSetting> {
+    pub(crate) fn by_rule(&self) -> Option<&OfSetting> {
         self.settings.iter().find(|results| Some(results.setting) == self.by_rule)
     }
 
     /// Number of settings with all trials.
-    pub fn whole(&self) -> u64 {
+    pub(crate) fn whole(&self) -> u64 {
         self.settings.iter().filter(|results| results.trials == self.trials).count() as u64
     }
 
     /// The fastest setting on the front that beats this one; none if it is on the front itself.
-    pub fn better_than(&self, results: &OfSetting) -> Option<&OfSetting> {
+    pub(crate) fn better_than(&self, results: &OfSetting) -> Option<&OfSetting> {
         self.front().into_iter().find(|other| other.dominates(results))
     }
 }
@@ -275,7 +275,7 @@ impl OfSetting {
     }
 
     /// Whether it is as good as another in both respects, and better in one.
-    pub fn dominates(&self, other: &Self) -> bool {
+    pub(crate) fn dominates(&self, other: &Self) -> bool {
         let is_as_good =
             self.without_ns <= other.without_ns && self.needless_per_hour <= other.needless_per_hour;
         let is_better =

@@ -13,11 +13,11 @@ use std::cmp::Ordering;
 
 /// Every setting is tried with this many seeds, the fewest that give an interval. They show which settings
 /// are promising.
-pub const FIRST: u64 = 10;
+pub(crate) const FIRST: u64 = 10;
 
 /// The indexes of the promising settings that have had fewer than `trials` quiet trials. Promising are the
 /// present setting, the best that `follows_rule`, and those that no other beats.
-pub fn promising(
+pub(crate) fn promising(
     tried: &[Tried],
     trials: u64,
     present: Setting,
@@ -54,7 +54,7 @@ pub(super) fn steadiest<'a>(tried: impl Iterator<Item = &'a Tried>) -> Option<Se
 
 /// The best setting by these trials, without those that are ruled out; none if none is significantly better
 /// than the present one.
-pub fn better(plan: &Plan, tried: &[Tried], ruled_out: &[RuledOut]) -> Option<Setting> {
+pub(crate) fn better(plan: &Plan, tried: &[Tried], ruled_out: &[RuledOut]) -> Option<Setting> {
     let present = tried.iter().find(|candidate| candidate.setting == Setting::of(plan))?;
     choice(tried, present, ruled_out).map(|chosen| chosen.setting)
 }

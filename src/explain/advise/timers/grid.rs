@@ -20,7 +20,7 @@ const HEARTBEATS_PER_TIMEOUT: [u64; 2] = [2, 5];
 const FINEST: u64 = 100_000;
 
 /// The settings to try for a plan, its own among them, in order.
-pub fn grid(plan: &Plan) -> Vec<Setting> {
+pub(crate) fn grid(plan: &Plan) -> Vec<Setting> {
     let mut settings = vec![Setting::of(plan)];
     for least in minimum_timeouts(plan) {
         for halves in SPREADS_IN_HALVES {
@@ -64,7 +64,7 @@ fn minimum_timeouts(plan: &Plan) -> Vec<u64> {
 }
 
 /// The minimum election timeout by the Raft thesis (section 9): 10 to 20 times the one-way latency.
-pub fn thesis_rule(plan: &Plan) -> (Duration, Duration) {
+pub(crate) fn thesis_rule(plan: &Plan) -> (Duration, Duration) {
     let one_way = one_way(plan);
     (one_way.saturating_mul(10), one_way.saturating_mul(20))
 }

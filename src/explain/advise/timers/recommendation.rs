@@ -18,11 +18,11 @@ use squall_core::statistics::Interval;
 use std::ops::Range;
 
 /// Maximum number of seeds for each candidate of the search.
-pub const SEARCH_SEEDS: u64 = 20;
+pub(crate) const SEARCH_SEEDS: u64 = 20;
 
 /// What to change in a scenario, and what that does.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Recommendation {
+pub(crate) struct Recommendation {
     /// Number of runs behind `before` and `after`.
     pub runs: u64,
     /// The scenario as it stands.
@@ -37,7 +37,7 @@ pub struct Recommendation {
 
 /// A change that has proved itself.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Change {
+pub(crate) struct Change {
     /// The change in words.
     pub with: String,
     /// The fields to write in the scenario's `raft`.

@@ -8,7 +8,7 @@ use squall_judges::report::RunVerdict;
 
 /// The results of a setting in the whole scenario, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rehearsal {
+pub(crate) struct Rehearsal {
     /// The setting.
     pub setting: Setting,
     pub(super) trials: Trials,
@@ -16,7 +16,7 @@ pub struct Rehearsal {
 
 /// A setting that is better than the present one after a crash, but not in the whole scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct RuledOut {
+pub(crate) struct RuledOut {
     /// The setting.
     #[serde(flatten)]
     pub setting: Setting,
@@ -26,23 +26,23 @@ pub struct RuledOut {
 
 impl Rehearsal {
     /// No run yet.
-    pub fn new(setting: Setting) -> Self {
+    pub(crate) fn new(setting: Setting) -> Self {
         Self { setting, trials: Trials::default() }
     }
 
     /// Number of runs.
-    pub fn runs(&self) -> u64 {
+    pub(crate) fn runs(&self) -> u64 {
         self.trials.seeds()
     }
 
     /// Number of runs that failed.
-    pub fn failed(&self) -> u64 {
+    pub(crate) fn failed(&self) -> u64 {
         self.trials.failed()
     }
 
     /// Whether the last run failed. A vacuous or undecided run is no failure if the same seed has that
     /// verdict with the present setting too.
-    pub fn has_failed(&self, present: &Self) -> bool {
+    pub(crate) fn has_failed(&self, present: &Self) -> bool {
         self.trials.0.len().checked_sub(1).is_some_and(|last| self.fails_at(last, present))
     }
 
@@ -58,7 +58,7 @@ impl Rehearsal {
     }
 
     /// What is significantly worse than with the present setting, if anything.
-    pub fn drawback(&self, present: &Self) -> Option<String> {
+    pub(crate) fn drawback(&self, present: &Self) -> Option<String> {
         self.drawback_with(present, SIDE_EFFECT_ERROR)
     }
 

@@ -48,7 +48,7 @@ const NO_STALLS: &str = "This is for machines that never pause and never wait lo
 impl Advice {
     /// The advice as text, for the scenario in this file. With `all` it shows every setting, not only the
     /// front.
-    pub fn render(&self, file: &str, all: bool, form: &Form<'_>) -> String {
+    pub(crate) fn render(&self, file: &str, all: bool, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         page.title(&self.scenario, file);
         self.fill(&mut page, all);
@@ -56,12 +56,12 @@ impl Advice {
     }
 
     /// The advice as Markdown, with every setting.
-    pub fn markdown(&self, file: &str) -> String {
+    pub(crate) fn markdown(&self, file: &str) -> String {
         markdown::page_of(&self.title(file), &self.blocks())
     }
 
     /// The advice as a self-contained HTML page, with a chart and every setting.
-    pub fn html(&self, file: &str) -> String {
+    pub(crate) fn html(&self, file: &str) -> String {
         // The chart stands just above the section about the front.
         let blocks = self.blocks();
         let is_front_heading =

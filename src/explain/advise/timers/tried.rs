@@ -10,7 +10,7 @@ use squall_core::statistics::mean;
 
 /// The results of a setting's trials, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tried {
+pub(crate) struct Tried {
     /// The setting.
     pub setting: Setting,
     /// Time without a leader after the crash, in nanoseconds; none if the trial ended without one.
@@ -23,7 +23,7 @@ pub struct Tried {
 
 impl Tried {
     /// A setting without trials.
-    pub fn new(setting: Setting, horizon: u64) -> Self {
+    pub(crate) fn new(setting: Setting, horizon: u64) -> Self {
         Self { setting, without: Vec::new(), needless: Vec::new(), horizon }
     }
 
@@ -42,7 +42,7 @@ impl Tried {
     }
 
     /// Number of trials with a crash. A setting that is beaten may have fewer without faults.
-    pub fn trials(&self) -> u64 {
+    pub(crate) fn trials(&self) -> u64 {
         self.without.len() as u64
     }
 
@@ -52,7 +52,7 @@ impl Tried {
     }
 
     /// Number of trials without a new leader.
-    pub fn never(&self) -> u64 {
+    pub(crate) fn never(&self) -> u64 {
         self.without.iter().filter(|time| time.is_none()).count() as u64
     }
 

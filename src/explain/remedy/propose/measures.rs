@@ -27,7 +27,7 @@ pub(crate) const LOG_CHECK: (&str, &str) =
 
 /// Something that an operator can change.
 #[derive(Clone, Debug)]
-pub struct Measure {
+pub(crate) struct Measure {
     /// Its description, to follow "with".
     pub name: String,
     /// The plan with it.
@@ -242,7 +242,7 @@ pub(crate) fn aimed_remedies(plan: &Plan, report: &Report, usual: &[FaultSource]
 }
 
 /// The options of the protocol that can be switched on, the fewest first.
-pub fn other_options(plan: &Plan) -> Vec<Measure> {
+pub(crate) fn other_options(plan: &Plan) -> Vec<Measure> {
     without_costs(option_remedies(plan))
 }
 
@@ -253,7 +253,7 @@ pub(crate) fn option_remedies(plan: &Plan) -> Vec<Remedy> {
 }
 
 /// Timers near the present ones, and last the `calm` ones, which are best without the scenario's faults.
-pub fn other_timers(plan: &Plan, calm: Option<Setting>) -> Vec<Measure> {
+pub(crate) fn other_timers(plan: &Plan, calm: Option<Setting>) -> Vec<Measure> {
     without_costs(timer_remedies(plan, calm))
 }
 

@@ -38,7 +38,7 @@ pub(crate) fn calm(plan: &Plan, setting: Setting) -> Plan {
 
 /// How long trials wait for a new leader after the crash. It is the same for all settings, so that none seems
 /// better only because its trials are shorter.
-pub fn horizon(plan: &Plan, settings: &[Setting]) -> Duration {
+pub(crate) fn horizon(plan: &Plan, settings: &[Setting]) -> Duration {
     let longest_timeout = settings.iter().map(|setting| setting.most).max().unwrap_or(Duration::ZERO);
     let round = longest_timeout.saturating_add(slowest_step(plan));
     round.saturating_mul(ROUNDS_TO_WAIT).min(LONGEST_WAIT.max(round))
@@ -51,7 +51,7 @@ fn slowest_step(plan: &Plan) -> Duration {
 
 /// A trial of the time without a leader: the first leader crashes at a random point of its heartbeat, after
 /// all nodes know it. The trial then lasts for at most the horizon.
-pub fn crash(plan: &Plan, setting: Setting, horizon: Duration) -> Cell {
+pub(crate) fn crash(plan: &Plan, setting: Setting, horizon: Duration) -> Cell {
     // By then the first election is over on all nodes, and a heartbeat has been answered.
     let two_round_trips = slowest_step(plan).saturating_mul(4);
     let settled = setting.most.saturating_add(setting.heartbeat).saturating_add(two_round_trips);
@@ -72,7 +72,7 @@ pub fn crash(plan: &Plan, setting: Setting, horizon: Duration) -> Cell {
 }
 
 /// A trial of needless leader changes: a run without faults.
-pub fn quiet(plan: &Plan, setting: Setting) -> Cell {
+pub(crate) fn quiet(plan: &Plan, setting: Setting) -> Cell {
     let plan = Plan { duration: quiet_time(plan), ..calm(plan, setting) };
     Cell { values: Vec::new(), plan, measure: Measure::Availability }
 }

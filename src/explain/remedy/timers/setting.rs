@@ -7,7 +7,7 @@ use squall_core::time::Duration;
 
 /// A choice of the timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub struct Setting {
+pub(crate) struct Setting {
     /// The minimum election timeout.
     #[serde(rename = "least_ns", serialize_with = "in_nanos")]
     pub least: Duration,
@@ -26,7 +26,7 @@ pub(crate) fn in_nanos<S: Serializer>(time: &Duration, to: S) -> Result<S::Ok, S
 
 impl Setting {
     /// The setting of a plan.
-    pub fn of(plan: &Plan) -> Self {
+    pub(crate) fn of(plan: &Plan) -> Self {
         let (least, most) = plan.cluster.raft.election_timeout;
         Self { least, most, heartbeat: plan.cluster.raft.heartbeat }
     }
@@ -38,7 +38,7 @@ impl Setting {
     }
 
     /// The plan with these timers.
-    pub fn put(self, mut plan: Plan) -> Plan {
+    pub(crate) fn put(self, mut plan: Plan) -> Plan {
         plan.cluster.raft.election_timeout = (self.least, self.most);
         plan.cluster.raft.heartbeat = self.heartbeat;
         plan
@@ -46,7 +46,7 @@ impl Setting {
 }
 
 /// The mean one-way latency, over all pairs of voters.
-pub fn one_way(plan: &Plan) -> Duration {
+pub(crate) fn one_way(plan: &Plan) -> Duration {
     let voters = 1..=plan.cluster.voters;
     let mut sum: u128 = 0;
     let mut links: u128 = 0;
