@@ -15,8 +15,8 @@ impl Desk {
         for (source, name) in [
             ("scenarios/cold-start.ron", "good.ron"),
             ("tests/fixtures/ack-before-flush.ron", "unsafe.ron"),
-            ("tests/released/dd24dbea/history.jsonl", "history.jsonl"),
-            ("tests/released/dd24dbea/metrics.prom", "metrics.prom"),
+            ("tests/released/0.1.6/history.jsonl", "history.jsonl"),
+            ("tests/released/0.1.6/metrics.prom", "metrics.prom"),
         ] {
             fs::copy(path(source), desk.0.path().join(name)).expect("copied");
         }

@@ -11,6 +11,7 @@ mod diagnose;
 mod diagnose_runs;
 mod diagnose_troubles;
 mod diff;
+mod documented;
 mod elections;
 mod explain;
 mod explain_answer;

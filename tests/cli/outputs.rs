@@ -91,8 +91,8 @@ impl Desk {
             fs::write(desk.path(name), text).expect("written");
         }
         for (name, source) in [
-            ("failing.ron", "tests/released/dd24dbea/shrunk.ron"),
-            ("results.jsonl", "tests/released/dd24dbea/passed/results-1-of-1.jsonl"),
+            ("failing.ron", "tests/released/0.1.6/shrunk.ron"),
+            ("results.jsonl", "tests/released/0.1.6/passed/results-1-of-1.jsonl"),
             ("m1.log", "tests/fixtures/troubles/etcd-healthy/m1.log"),
         ] {
             fs::copy(path(source), desk.path(name)).expect("copied");
@@ -309,7 +309,7 @@ fn the_unmarked_reports_of_earlier_releases_are_replaced() {
     // wrote each report as JSON too.
     for report in reports.iter().map(fs::DirEntry::path) {
         let form = report.with_extension("").extension().expect("a form").to_owned();
-        let json = path("tests/fixtures/unmarked/8e4adc0a-not-run.json.old");
+        let json = path("tests/fixtures/unmarked/0.1.8-not-run.json.old");
         fs::copy(json, desk.path("out/mine.json")).expect("copied");
         fs::copy(&report, desk.path("out/mine").with_extension(form)).expect("copied");
         let output = desk.squall("run mine.ron --out out");
@@ -325,8 +325,8 @@ fn a_released_scenario_is_replaced_only_if_it_has_a_checksum() {
     {
         let read =
             |release| fs::read_to_string(path(&format!("tests/released/{release}/{file}"))).expect("a file");
-        desk.assert_refuses(line, &desk.path("out"), &read("dd24dbea"));
-        fs::write(desk.path("out"), read("8e4adc0a")).expect("written");
+        desk.assert_refuses(line, &desk.path("out"), &read("0.1.6"));
+        fs::write(desk.path("out"), read("0.1.8")).expect("written");
         exits(&desk.squall(line), 0);
     }
 }
@@ -335,7 +335,7 @@ fn a_released_scenario_is_replaced_only_if_it_has_a_checksum() {
 fn a_baseline_is_known_by_its_own_keys_and_not_by_a_quote() {
     let (desk, line) = (Desk::new(), "fuzz idle.ron --trials 0 --out table --save-baseline out");
     for file in ["baseline.json", "short-cluster-baseline.json"] {
-        let baseline = fs::read_to_string(path(&format!("tests/released/a05d415d/{file}"))).expect("a file");
+        let baseline = fs::read_to_string(path(&format!("tests/released/0.1.17/{file}"))).expect("a file");
         for text in with_notes(Path::new(file), &baseline) {
             desk.assert_refuses(line, &desk.path("out"), &text);
         }

@@ -60,7 +60,7 @@ fn printed_commands_work_when_pasted() {
         fs::copy(path("tests/fixtures/ack-before-flush.ron"), folder.join(&broken)).expect("copied");
         fs::copy(path("scenarios/profiles/canary.ron"), folder.join(&profile)).expect("copied");
         fs::write(folder.join(&plain), IDLE).expect("written");
-        let metrics = path("tests/released/dd24dbea/metrics.prom").display().to_string();
+        let metrics = path("tests/released/0.1.6/metrics.prom").display().to_string();
         let (out, incident) = (format!("--out={}", &out[2..]), format!("--out={}", &incident[2..]));
 
         // Each command, and the exit codes of those that it prints.

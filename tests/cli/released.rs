@@ -1,19 +1,21 @@
-//! What released programs wrote still opens, and their flags and JSON keys still exist.
+//! What released programs wrote still opens.
 //!
-//! Each folder in `tests/released` was written by the program of that commit, through `write.sh` beside them.
-//! Its `unchanged.txt` lists the files that the release shares with earlier ones, by their paths there.
+//! Each folder in `tests/released` was written by the program of that version, through `write.sh` beside
+//! them. Version 0.1.0 had two builds.
+//!
+//! A folder's `unchanged.txt` lists the files that it shares with earlier ones, by their paths there.
 
 use super::{exits, stderr, stdout};
 use crate::common::{path, plan};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 /// A copy of the files of one release.
-struct Release {
-    commit: String,
+pub(super) struct Release {
+    name: String,
     folder: tempfile::TempDir,
 }
 
@@ -36,50 +38,39 @@ fn files(folder: &Path) -> Vec<String> {
 }
 
 fn releases() -> Vec<Release> {
-    let copy = |source: PathBuf| {
-        let commit = source.file_name().expect("a name").display().to_string();
-        let release = Release { commit, folder: tempfile::tempdir().expect("a folder") };
-        for file in files(&source) {
-            release.write(&file, &fs::read_to_string(source.join(&file)).expect("text"));
-        }
-
-        for shared in fs::read_to_string(source.join("unchanged.txt")).unwrap_or_default().lines() {
-            let (_commit, file) = shared.split_once('/').expect("a commit and a file");
-            release.write(file, &fs::read_to_string(path("tests/released").join(shared)).expect(shared));
-        }
-        release
-    };
-    let all: Vec<_> =
-        entries(&path("tests/released")).into_iter().filter(|it| it.is_dir()).map(copy).collect();
+    let folders = entries(&path("tests/released")).into_iter().filter(|entry| entry.is_dir());
+    let names = folders.map(|folder| folder.file_name().expect("a name").display().to_string());
+    let all = Vec::from_iter(names.map(|name| Release::named(&name)));
     assert!(all.len() >= 2);
     all
 }
 
 impl Release {
+    pub(super) fn named(name: &str) -> Self {
+        let source = path("tests/released").join(name);
+        let release = Self { name: name.into(), folder: tempfile::tempdir().expect("a folder") };
+        for file in files(&source) {
+            release.write(&file, &fs::read_to_string(source.join(&file)).expect("text"));
+        }
+
+        for shared in fs::read_to_string(source.join("unchanged.txt")).unwrap_or_default().lines() {
+            let (_release, file) = shared.split_once('/').expect("a release and a file");
+            release.write(file, &fs::read_to_string(path("tests/released").join(shared)).expect(shared));
+        }
+        release
+    }
+
     fn path(&self, file: &str) -> PathBuf {
         self.folder.path().join(file)
     }
 
-    fn read(&self, file: &str) -> String {
-        fs::read_to_string(self.path(file)).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.commit))
+    pub(super) fn read(&self, file: &str) -> String {
+        fs::read_to_string(self.path(file)).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.name))
     }
 
     fn write(&self, file: &str, text: &str) {
         fs::create_dir_all(self.path(file).parent().expect("a folder")).expect("created");
         fs::write(self.path(file), text).expect("written");
-    }
-
-    /// The texts of the files and folders that a command names, except for its scenarios and its output.
-    fn data(&self, command: &str) -> Vec<String> {
-        let mut texts = Vec::new();
-        for word in command.split(' ').take_while(|word| *word != "--out") {
-            if self.path(word).is_dir() {
-                texts.extend(files(&self.path(word)).iter().map(|file| self.read(&format!("{word}/{file}"))));
-            } else if self.path(word).is_file() && !word.ends_with(".ron") {
-                texts.push(self.read(word));
-            }
-        }
-        texts
     }
 
     /// The version of Squall that wrote the files.
@@ -88,34 +79,18 @@ impl Release {
     }
 
     /// Runs today's program among the files.
-    fn squall(&self, arguments: &str) -> Output {
-        println!("{}: squall {arguments}", self.commit);
+    pub(super) fn squall(&self, arguments: &str) -> Output {
+        println!("{}: squall {arguments}", self.name);
         let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
         command.current_dir(self.folder.path()).args(arguments.split(' ')).stdin(Stdio::null());
         command.output().expect("the program runs")
     }
 
     /// The JSON of a command that comes to a verdict.
-    fn json(&self, arguments: &str) -> Value {
+    pub(super) fn json(&self, arguments: &str) -> Value {
         let output = self.squall(arguments);
         assert!(matches!(output.status.code(), Some(0 | 1 | 3 | 4)), "{}", stderr(&output));
         parsed(&stdout(&output))
-    }
-
-    /// The JSON that a line of `keys.txt` stands for: `COMMAND`, `COMMAND -> FILE` for a file that it writes,
-    /// or `! COMMAND` if its input is refused.
-    fn document(&self, line: &str) -> Value {
-        if let Some((command, file)) = line.split_once(" -> ") {
-            let output = self.squall(command);
-            assert!(self.path(file).exists(), "{}", stderr(&output));
-            parsed(&self.read(file))
-        } else if let Some(command) = line.strip_prefix("! ") {
-            let output = self.squall(command);
-            exits(&output, 2);
-            parsed(&stdout(&output))
-        } else {
-            self.json(line)
-        }
     }
 }
 
@@ -170,7 +145,7 @@ fn nothing_of_a_generated_scenario_is_lost_in_reading() {
             let new = squall_language::scenario::write(&plan(&old));
             let mut kept = words(&new).into_iter();
             let lost = words(&old).into_iter().find(|word| !kept.any(|it| it == *word));
-            assert_eq!(lost, None, "{}/{file} is read as\n{new}", release.commit);
+            assert_eq!(lost, None, "{}/{file} is read as\n{new}", release.name);
         }
     }
 }
@@ -382,7 +357,7 @@ fn a_baseline_passes_its_own_cluster_and_its_plan_and_fails_a_slower_cluster() {
 #[test]
 #[ignore = "slow"]
 fn a_short_baseline_accepts_its_weakness_but_not_a_longer_outage() {
-    let release = releases().into_iter().find(|release| release.commit == "a05d415d").expect("released");
+    let release = Release::named("0.1.17");
     release.write("slower-share.ron", &release.read("share.ron").replace(r#""3s", "6s""#, r#""9s", "18s""#));
     let crash = |arguments: &str| {
         release.squall(&format!("fuzz {arguments} --only leader-crash --trials 0 --out gate"))
@@ -396,7 +371,7 @@ fn a_short_baseline_accepts_its_weakness_but_not_a_longer_outage() {
 #[test]
 #[ignore = "slow"]
 fn a_stricter_share_is_no_regression_of_an_unchanged_cluster() {
-    let release = releases().into_iter().find(|release| release.commit == "8bf8d842").expect("released");
+    let release = Release::named("0.1.12");
     let old = release.read("share-baseline.json");
     let new = stdout(&release.squall("fuzz share.ron --trials 0 --out gate --json"));
     let failed_crashes = |table: &str| {
@@ -503,96 +478,4 @@ fn the_folder_of_another_study_is_still_refused() {
         exits(&release.squall("study lan-crash --seeds 0..1 --out study"), 2);
         assert_eq!(files(&release.path("study")), before);
     }
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_command_and_flag_is_still_accepted() {
-    let releases = releases();
-    let is_accepted = |arguments: &str| {
-        let error = stderr(&releases[0].squall(&format!("{arguments} --help")));
-        !["unrecognized subcommand", "unexpected argument", "invalid value"]
-            .iter()
-            .any(|it| error.contains(it))
-    };
-    for unknown in ["walk", "run --sead", "run -z", "study --form=pdf"] {
-        assert!(!is_accepted(unknown), "{unknown}");
-    }
-    let mut all = BTreeSet::new();
-    for line in releases.iter().map(|release| release.read("flags.txt")).collect::<String>().lines() {
-        let (command, flags) = line.split_once(' ').expect("a command with flags");
-        all.extend(flags.split(' ').map(|flag| format!("{command} {flag}")));
-    }
-    assert!(all.len() > 200);
-    all.retain(|arguments| !is_accepted(arguments));
-    assert!(all.is_empty(), "released, but not accepted: {all:#?}");
-}
-
-/// Collects the keys of a document as `write.sh` lists them.
-fn keys(value: &Value, place: &str, all: &mut BTreeSet<String>) {
-    let kind = match value {
-        Value::Null => "null",
-        Value::Bool(_) => "boolean",
-        Value::Number(_) => "number",
-        Value::String(_) => "string",
-        Value::Array(items) => {
-            items.iter().for_each(|item| keys(item, &format!("{place}[]"), all));
-            "array"
-        }
-        Value::Object(fields) => {
-            fields.iter().for_each(|(key, field)| keys(field, &format!("{place}.{key}"), all));
-            "object"
-        }
-    };
-    all.insert(format!("{place} {kind}"));
-}
-
-/// Whether a key is among those of a document. A null in its place or above it counts: that is a figure that
-/// a run lacks.
-fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
-    let is_null = |(end, _): (usize, &str)| all.contains(&format!("{} null", &key[..end]));
-    all.contains(key) || key.match_indices(['.', '[', ' ']).any(is_null)
-}
-
-/// The commands in a release's `keys.txt`, each with the keys that it wrote.
-fn keys_by_command(listed: &str) -> Vec<(&str, Vec<&str>)> {
-    let mut commands: Vec<(&str, Vec<&str>)> = Vec::new();
-    for line in listed.lines() {
-        match line.strip_prefix("  ") {
-            Some(key) => commands.last_mut().expect("a command").1.push(key),
-            None => commands.push((line, Vec::new())),
-        }
-    }
-    commands
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_json_key_is_still_written_with_its_type() {
-    let mut lost = Vec::new();
-
-    // Many releases have the same command. It runs again only if it reads other results or logs, or if their
-    // scenario brings out further keys. Another test runs each released scenario.
-    let mut known: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
-    for release in releases() {
-        let listed = release.read("keys.txt");
-        assert!(listed.lines().count() > 500);
-
-        for (command, released) in keys_by_command(&listed) {
-            let today = known.entry((command.to_owned(), release.data(command))).or_default();
-            if today.is_empty() || !released.iter().all(|key| has_key(today, key)) {
-                today.clear();
-
-                // This scenario loses writes, so it takes the upgrade step of the changelog.
-                let losing = "flips-to-clients.ron --seeds";
-                let upgraded =
-                    command.replace(losing, "flips-to-clients.ron --set allow_data_loss=true --seeds");
-                keys(&release.document(&upgraded), "", today);
-            }
-
-            let missing = released.iter().filter(|key| !has_key(today, key));
-            lost.extend(missing.map(|key| format!("{}: squall {command}: {key}", release.commit)));
-        }
-    }
-    assert!(lost.is_empty(), "released, but not written: {lost:#?}");
 }

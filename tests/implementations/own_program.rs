@@ -190,7 +190,7 @@ fn a_released_baseline_fails_only_a_slower_cluster() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let copy_edited = |name: &str, old: &str, new: &str| {
-        let text = std::fs::read_to_string(format!("tests/released/8bf8d842/{name}")).expect(name);
+        let text = std::fs::read_to_string(format!("tests/released/0.1.12/{name}")).expect(name);
         std::fs::write(path(name), text.replace(old, new)).expect("written");
         path(name)
     };

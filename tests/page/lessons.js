@@ -275,7 +275,7 @@ nightly('a node is called removed once the leader has removed it', async () => {
 });
 
 test('a link with a solution of its own is solved only once that has been played', async () => {
-  const links = JSON.parse(readFileSync(new URL('../released/49f94ac6/links.json', import.meta.url), 'utf8'));
+  const links = JSON.parse(readFileSync(new URL('../released/0.1.1/links.json', import.meta.url), 'utf8'));
   const user = await newcomer(new URL(links.find(({ file }) => file === 'play-solved.ron').link).hash);
   assert.doesNotMatch(await user.text('.lesson'), /Solved/);
   assert.deepEqual(await offered(user), ['Time out n1', 'Time out n2', 'Time out n3']);

@@ -225,7 +225,7 @@ const wordsOf = (file) =>
 test('the links that releases made open whole, at their lesson and their moment', async () => {
   const released = join(import.meta.dirname, '../released');
   const folders = readdirSync(released)
-    .map((commit) => join(released, commit))
+    .map((version) => join(released, version))
     .filter((folder) => existsSync(join(folder, 'links.json')));
   assert.ok(folders.length > 0);
   const today = spawnSync(SQUALL, ['--version'], { encoding: 'utf8' }).stdout.trim();
@@ -235,7 +235,7 @@ test('the links that releases made open whole, at their lesson and their moment'
     const list = join(folder, 'unchanged.txt');
     const shared = existsSync(list) ? readFileSync(list, 'utf8').split('\n') : [];
     const pathOf = (file) => {
-      const earlier = shared.find((line) => line.replace(/^\w+\//, '') === file);
+      const earlier = shared.find((line) => line.replace(/^[^/]+\//, '') === file);
       return earlier ? join(released, earlier) : join(folder, file);
     };
 
@@ -441,7 +441,7 @@ nightly('a rejected message does not count as heard', async () => {
   await user.page.close();
 });
 
-test('a link with nothing but a moment shows the free play of release 49f94ac6', async () => {
+test('a link with nothing but a moment shows the free play of release 0.1.1', async () => {
   const released = `(format: 1, name: "Play with Raft", seed: 1, duration: "60s", cluster: (voters: 5),
     network: (default: (latency: Uniform("10ms", "15ms")), clients: (latency: Constant("10ms"))),
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))`;

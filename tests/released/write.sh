@@ -2,8 +2,8 @@
 # Lets a released program write the files that `tests/cli/released.rs` reads. Never edit those by hand.
 # A file that an earlier release has already is not kept again, but named in `unchanged.txt`.
 #
-# usage: tests/released/write.sh SQUALL COMMIT        the program with all features, and its commit; needs jq,
-#                                                     and for the live page Chromium and `npm ci` in tests/page
+# usage: tests/released/write.sh SQUALL VERSION       the program with all features, and its version; needs
+#                                                     Chromium for the live page, and `npm ci` in tests/page
 set -euo pipefail
 program=$(realpath "$1")
 tests=$(realpath "$(dirname "$0")/..")
@@ -31,7 +31,7 @@ if has from; then
     squall from --system etcd --out imported.ron
 fi
 
-# Together these logs bring out the keys of a diagnosis.
+# Together these logs bring out the keys of a diagnosis, for tests/cli/documented/keys.txt.
 troubles=(failed-writes campaigns-in-vain etcd-follower-down-leader-killed format-pd)
 if has diagnose; then
     cp -r "$tests/fixtures/logs" "${troubles[@]/#/$tests/fixtures/troubles/}" .
@@ -40,12 +40,10 @@ if has diagnose; then
 fi
 
 # Together these scenarios bring out the keys that only some runs have. They are copied, since a later version may change its own.
-explained=(
+cases=(
     reads/by-lease incidents/reads-wait-for-a-snapshot outages/voter-that-never-starts
     bugs/{snapshot-ignored-in-votes,snapshot-names-latest-members,timer-reset-on-refusal,transfer-forgotten}
-)
-summarised=(recipes/three-sites corruption/flips-to-clients)
-others=(
+    recipes/three-sites corruption/flips-to-clients
     bugs/{joint-commit-by-new-voters,follower-read-joins-question,compacted-entries-conflict}
     outages/{majority-disks-full,frozen-beside-duplicates,timers-too-short,leader-too-slow}
     incidents/{defragmented-leader,leader-out-of-disk,pinned-client} corruption/{misdirected,forged-crc32c}
@@ -53,7 +51,7 @@ others=(
 )
 if has explain --out; then
     mkdir cases
-    for name in "${explained[@]}" "${summarised[@]}" "${others[@]}"; do
+    for name in "${cases[@]}"; do
         squall list "$name" >"cases/${name#*/}.ron"
     done
     squall explain cases/pinned-client.ron --out remedied.ron >/dev/null
@@ -170,121 +168,6 @@ if [ -d verdicts ]; then
         echo "$code run $arguments"
     done >verdicts.txt
 fi
-
-# Every command with its flags, and their values where they are listed.
-for command in $(squall -h | sed -n -e '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' -e 's/^About Squall itself://p' | tr -d , | grep -vx help); do
-    # shellcheck disable=SC2046 # Splitting puts the flags on one line.
-    echo "$command" $(squall "$command" --help | awk '
-        /^  (-[a-z], |    )--[a-z]/ { if ($1 ~ /,$/) { print substr($1, 1, 2); flag = $2 } else flag = $1; print flag }
-        /^          - [a-z-]+:/ && flag { print flag "=" substr($2, 1, length($2) - 1) }
-        flag && /\[possible/ { while ($0 !~ /\[possible.*\]/ && (getline more) > 0) $0 = $0 more }
-        flag && sub(/.*\[possible +values:/, "") { gsub(/[],]/, ""); for (at = 1; at <= NF; at++) print flag "=" $at }')
-done >flags.txt
-[ -s flags.txt ] || { echo "error: found no command in the help" >&2; exit 1; }
-
-# Commands, each followed by the keys of its JSON with their types. Left out are keys that depend on what happened in a run.
-cp -r . "$scratch"
-list_keys() {
-    jq -r '
-        paths(. != null) as $path
-        | select($path[:-1] | any(IN("drawn", "verdicts", "reached", "never", "records", "premises_not_met")) | not)
-        | "  " + ($path | map(if type == "number" then "[]" else "." + . end) | add) + " " + (getpath($path) | type)' |
-        LC_ALL=C sort -u
-}
-keys() {
-    echo "$*"
-    (cd "$scratch" && squall "$@") | list_keys
-}
-# The first argument is a file that the command writes.
-keys_of_file() {
-    echo "${*:2} -> $1"
-    (cd "$scratch" && squall "${@:2}" >/dev/null && list_keys <"$1")
-}
-keys_of_refusal() {
-    echo "! $*"
-    (cd "$scratch" && "$program" "$@" 2>/dev/null && exit 1 || [[ $? == 2 ]]) | list_keys
-}
-{
-    keys run scenario.ron --json
-    keys run shrunk.ron --coverage --json
-    keys run scenario.ron --seeds 0..3 --json
-    keys fuzz canary.ron --seeds 0..4 --coverage --out new --json
-    keys merge passed --json
-    keys check scenario.ron profile.ron study.ron --json
-    keys check-history history.jsonl --json
-    keys study study.ron --seeds 0..4 --out new-study --json
-    keys diff summary.json summary.json --json
-    keys diff study/results.json study/results.json --json
-    keys explain scenario.ron --json
-    keys explain shrunk.ron --json
-    keys explain scenario.ron --seeds 0..2 --json
-    keys advise cold-start.ron --seeds 0..10 --json
-    keys gallery AckBeforeFlush --starts 1 --json
-    keys list --json
-    keys access --json
-    if has diagnose; then
-        keys diagnose logs --out new-incident.ron --seeds 0..10 --json
-        for trouble in "${troubles[@]}"; do
-            keys diagnose "$trouble" --json
-        done
-        keys diagnose metrics.prom --seeds 0..10 --json
-    fi
-    if has score; then
-        keys score --seeds 0..4 --json
-        keys gallery --outages --seeds 0..1 --json
-        keys explain scenario.ron --prove --trials 2 --json
-        keys advise imported.ron --seeds 0..10 --json
-        keys compare scenario.ron --implementations Squall,RaftRs --seeds 0..2 --json
-        keys list --incidents --json
-    fi
-    if has explain --out; then
-        keys run cases/*.ron --json
-        for name in "${explained[@]#*/}"; do
-            keys explain "cases/$name.ron" --trials 0 --json
-        done
-        keys explain cases/pinned-client.ron --trials 20 --json
-        keys explain stuck-clients.ron --trials 0 --json
-        keys advise consul.ron --seeds 0..10 --json
-        keys advise recipe.ron --seeds 0..10 --json
-        keys fuzz profile.ron --seeds 0..30 --out new-hunt --json
-        keys fuzz canary.ron --learn --seeds 0..4 --shard 1/2 --out new-shard --json
-        keys merge failed/results-1-of-2.jsonl --json
-        keys study study.ron --seeds 0..20 --out longer-study --json
-        keys compare shrunk.ron --implementations Squall,RaftRs --seeds 0..2 --json
-        keys gallery AckBeforeFlush --race --starts 1 --json
-        keys check-history stale-read.edn --json
-        keys check-history cas-in-doubt.log --initial 7 --json
-
-        keys_of_file one/scenario.json run scenario.ron --out one
-        keys_of_file many/shrunk.json run shrunk.ron --seeds 0..2 --out many
-        keys_of_file many/scenario.json run scenario.ron --seeds 0..40 --out many
-        keys_of_file many/met.json run met.ron --seeds 0..2 --out many
-        for name in "${summarised[@]#*/}"; do
-            keys_of_file "many/$name.json" run "cases/$name.ron" --seeds 0..20 --out many
-        done
-
-        keys_of_refusal check scenario.misspelt --json
-        keys_of_refusal check-history scenario.misspelt --json
-        keys_of_refusal run scenario.ron shrunk.ron scenario.misspelt --implementation RaftRs --json
-    fi
-    if has fuzz --accept; then
-        keys fuzz cluster.ron --seeds 0..60 --out new-table --json
-        keys diff tables/cluster/table.json table-shards.json --json
-        keys run scenario.ron met.ron --seeds 0..10 --json
-        keys run cures/partition cures/partition-cured --seeds 0..10 --json
-    fi
-    if has fuzz --baseline; then
-        keys fuzz cluster.ron --out new-plan --json
-        keys fuzz slower-cluster.ron --baseline baseline.json --trials 0 --out new-gate --json
-    fi
-    if has fuzz --save-baseline; then
-        keys_of_file new-baseline.json fuzz cluster.ron --seeds 0..60 --trials 0 --out new-short --save-baseline new-baseline.json
-        keys fuzz slower-cluster.ron --baseline short-cluster-baseline.json --only leader-crash --trials 0 --out short-gate --json
-        keys fuzz cluster.ron --vary voters=3,5 --only leader-crash --out varied --json
-        keys run cluster.ron --vary voters=3,5 --seeds 0..10 --json
-        keys run cluster.ron --set cost_per_frame=1ms --json
-    fi
-} >keys.txt
 
 # Lists the files that other releases have too, by their paths in tests/released, and removes them here.
 find . -type f | LC_ALL=C sort | while read -r file; do

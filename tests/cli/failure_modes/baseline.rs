@@ -90,7 +90,7 @@ fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
         (cluster(), "Cargo.toml", "it is no table"),
         (cluster(), &conflicted, "line 2 has a merge conflict"),
         (cluster(), &damaged, "is damaged"),
-        (cluster(), "tests/released/7645d1ca/tables/cluster/table.json", "earlier versions"),
+        (cluster(), "tests/released/0.1.11/tables/cluster/table.json", "earlier versions"),
         (cluster().edited("count: 4", r#"count: 4, deadline: "200ms""#), &baseline, "`deadline`"),
     ] {
         let output = cluster.fuzz(&["--baseline", file]);

@@ -350,7 +350,7 @@ fn the_result_can_be_read_as_json() {
     assert_eq!(result["failure"]["suspect"]["file"], "raft.go");
     assert!(Path::new(result["failure"]["page"].as_str().expect("a file")).exists());
 
-    // These keys are released. `tests/released` can't hold them, since its program has no lab.
+    // The docs show these keys. `tests/cli/documented` can't list them, since its program has no lab.
     for (object, keys) in [
         (&result, "format version verdict parts failure missed warnings"),
         (&result["parts"][0], "part result text runs"),
