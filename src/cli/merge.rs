@@ -116,7 +116,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
 
     let first = header.ranges().first().map_or(0, |range| range.start);
     let mut campaign = Campaign::of_header(&header, &profile, first, Shard::WHOLE);
-    campaign.made_by = header.other_version().map(str::to_owned);
+    campaign.made_by = header.made_by();
     let add = |sample, _: &str| {
         campaign.add(sample);
         Ok(())
@@ -190,7 +190,7 @@ fn merge_table(
     }
 
     let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
-    answer.made_by(&header.version);
+    answer.made_by(&header.version, header.table_revision);
     if !missing.is_empty() {
         answer.incomplete = Some("seeds are missing");
         answer.verdict = answer.verdict.max(RunVerdict::Vacuous);

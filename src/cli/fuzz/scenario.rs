@@ -14,7 +14,7 @@ use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use crate::system::files::{self};
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Testbed, not_tested, usual_runs};
+use squall_fuzzer::failure_modes::{Revision, Testbed, not_tested, usual_runs};
 use squall_judges::report::RunVerdict;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory};
@@ -59,6 +59,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     header.implementation = arguments.whose.implementation.map(|named| named.name().to_owned());
     header.made_with(scenario.plan.cluster.implementation);
     header.recover_within = arguments.recover_within;
+    header.table_revision = Some(Revision::CURRENT);
     let (results, _) = arguments.results(&header, &seeds, output)?;
     let written = written_text(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
     folder.as_deref().map_or(Ok(()), files::create_folder)?;

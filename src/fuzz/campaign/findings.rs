@@ -55,7 +55,7 @@ impl<'a> Findings<'a> {
 
     /// The note on runs that another version made.
     pub(crate) fn note_on_other_version(&self) -> Option<String> {
-        let then = self.campaign.made_by.as_ref()?;
+        let then = &self.campaign.made_by.as_ref()?.name;
         let now = env!("CARGO_PKG_VERSION");
         let mut note = format!("note: Squall {then} made these runs; in {now} a seed may give another run");
 

@@ -6,6 +6,7 @@ mod findings;
 mod hunt;
 mod incomplete;
 mod merge;
+mod other_version;
 mod page;
 mod pairs;
 mod results;

@@ -6,6 +6,7 @@
 //! **Ranges of seeds that partly overlap are refused**, since the result would depend on the order of the
 //! files. Everything else about a run can be recomputed from its seed.
 
+use super::other_version::{DRAW_REVISION, OtherVersion};
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
 use crate::system::build;
@@ -15,6 +16,7 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_core::trace::digest::content;
+use squall_fuzzer::failure_modes::Revision;
 use squall_fuzzer::fuzz::Strategy;
 use std::collections::VecDeque;
 use std::num::NonZeroU64;
@@ -31,6 +33,12 @@ pub struct Header {
     results: u32,
     /// The version of Squall that made the runs, with the package of a guest.
     pub(crate) version: String,
+    /// The [`DRAW_REVISION`] of that version, if it had one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    draw_revision: Option<u32>,
+    /// For the shard of a table, the revision of its runs, if that version had one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) table_revision: Option<Revision>,
     /// The build of the user's program, if that made the runs.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub(crate) build: Option<String>,
@@ -128,6 +136,8 @@ impl Header {
         Self {
             results: FORMAT,
             version: env!("CARGO_PKG_VERSION").to_owned(),
+            draw_revision: Some(DRAW_REVISION),
+            table_revision: None,
             build: None,
             profile: profile.to_owned(),
             named: named.to_owned(),
@@ -299,6 +309,11 @@ impl Header {
     /// The version of Squall that made the runs, unless it is this one.
     pub(crate) fn other_version(&self) -> Option<&str> {
         self.version.split(' ').next().filter(|version| *version != env!("CARGO_PKG_VERSION"))
+    }
+
+    /// What that version means for a campaign.
+    pub(crate) fn made_by(&self) -> Option<OtherVersion> {
+        self.other_version().map(|name| OtherVersion::new(name, self.draw_revision))
     }
 }
 

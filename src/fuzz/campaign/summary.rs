@@ -330,7 +330,7 @@ impl Campaign {
 
     /// The conclusion, with the runs that it is about.
     pub fn statement_with_origin(&self) -> String {
-        let version = self.made_by.as_deref().unwrap_or(env!("CARGO_PKG_VERSION"));
+        let version = self.made_by.as_ref().map_or(env!("CARGO_PKG_VERSION"), |other| &other.name);
         let origin = format!("profile {}{}{}", self.profile, self.scope(), self.shard.suffix());
         let unjudged = self.unjudged.iter().filter_map(|text| text.lines().next());
         let unjudged: String = unjudged.map(|line| format!("; {line}")).collect();
@@ -375,7 +375,7 @@ impl Campaign {
         };
         let ends = |seeds: &Range<u64>| [seeds.start.to_string(), seeds.end.to_string()];
         json::versioned(&Document {
-            made_by: self.made_by.as_deref(),
+            made_by: self.made_by.as_ref().map(|other| &*other.name),
             profile: &self.profile,
             implementation: self.implementation.name(),
             package: self.implementation.guest_package(),

@@ -1,6 +1,7 @@
 //! The results of many random runs.
 
 use super::covered::Covered;
+use super::other_version::OtherVersion;
 use super::pairs::{Pairs, Traits};
 use super::sample::Sample;
 use super::seeds::Shard;
@@ -142,7 +143,7 @@ pub struct Campaign {
     /// For each check, the number of runs in which its premise did not hold.
     pub(super) without_premise: BTreeMap<Unjudged, u64>,
     /// The version of Squall that made the runs, unless it is this one.
-    pub(crate) made_by: Option<String>,
+    pub(crate) made_by: Option<OtherVersion>,
     /// The pairs of settings, situations and faults that have met, if coverage is recorded.
     pub(super) pairs: Pairs,
     /// The profile, if each seed's plan can be drawn from it again.
@@ -214,11 +215,11 @@ impl Campaign {
         }
         *self.verdicts.entry(verdict).or_default() += 1;
 
-        // A seed that has met a duty has the points of two runs, which need not have come together. Earlier
-        // releases kept no points of duties.
+        // A seed that has met a duty has the points of two runs, which need not have come together.
         let is_unjudged = left_out.iter().any(|name| name == Unjudged::Duty.name());
         let has_met_duty = Hunt::has_duty(seed) && failure.is_none() && !is_unjudged;
-        let is_one_run = !has_met_duty || matches!(self.made_by.as_deref(), Some("0.1.6" | "0.1.8"));
+        let is_one_run =
+            !has_met_duty || self.made_by.as_ref().is_some_and(|other| !other.has_points_of_duties);
         if self.covered.is_some() && is_one_run {
             self.count_pairs(seed, &drawn, &reached);
         }
@@ -257,12 +258,9 @@ impl Campaign {
     }
 
     /// Whether the version that made the runs draws the plans that this one does, and records the same
-    /// features. The results in `tests/released` show it when that ceases to hold.
+    /// features.
     pub(super) fn is_drawn_like_today(&self) -> bool {
-        matches!(
-            self.made_by.as_deref(),
-            None | Some("0.1.6" | "0.1.8" | "0.1.11" | "0.1.12" | "0.1.13" | "0.1.14" | "0.1.17" | "0.1.21")
-        )
+        self.made_by.as_ref().is_none_or(|other| other.draws_alike)
     }
 
     fn count_pairs(&mut self, seed: u64, drawn: &[Drawn], reached: &BTreeSet<Point>) {

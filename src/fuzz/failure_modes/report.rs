@@ -20,7 +20,7 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_fuzzer::failure_modes::{
-    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Table, Testbed,
+    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Revision, Row, RowId, Standing, Table, Testbed,
     not_tested, verdict_of_table,
 };
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
@@ -175,9 +175,10 @@ impl<'a> TableReport<'a> {
         Total { runs, failed, verdict: self.verdict, digest: self.digest, ..Total::default() }
     }
 
-    /// Notes that another version has made the runs.
-    pub(crate) fn made_by(&mut self, version: &str) {
+    /// Notes which version has made the runs, and in which revision if its shards say so.
+    pub(crate) fn made_by(&mut self, version: &str, revision: Option<Revision>) {
         self.origin.version = version.into();
+        self.origin.revision = revision;
     }
 
     /// Searches for a plan, if a row needs one. `trials` is the number of fresh seeds for its assessment, if

@@ -2,12 +2,12 @@
 
 use super::baseline::file;
 use super::gate::Renames;
-use super::version::Version;
+use super::version::unstated_revision;
 use crate::system::files::kinds::BASELINE_MARK;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Demand, Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{Demand, Revision, Row, RowId, Testbed};
 use squall_judges::report::PATIENCE;
 use squall_language::{adapters, scenario};
 use std::collections::BTreeSet;
@@ -28,7 +28,7 @@ pub(crate) struct SavedTable {
     #[serde(skip)]
     pub(super) written: Vec<String>,
     pub(super) long_fault_ns: u64,
-    /// None in tables of version 0.1.11.
+    /// None in [`Revision::FIRST`].
     pub(super) origin: Option<Origin>,
     /// Empty in a baseline whose cluster can run again.
     #[serde(rename = "failure_modes")]
@@ -37,13 +37,15 @@ pub(crate) struct SavedTable {
     #[serde(skip)]
     pub(super) testbed: Option<Testbed>,
     #[serde(skip)]
-    pub(super) version: Version,
+    pub(super) revision: Revision,
 }
 
 /// All that it takes to make further runs for a table, and to know what its figures mean.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Origin {
     pub(super) version: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) revision: Option<Revision>,
     /// The text of the scenario.
     pub(super) text: String,
     pub(super) has_clients: bool,
@@ -55,6 +57,7 @@ impl Origin {
     pub(super) fn new(testbed: &Testbed) -> Self {
         Self {
             version: testbed.plan.cluster.implementation.version(),
+            revision: Some(Revision::CURRENT),
             text: testbed.text.clone(),
             has_clients: testbed.plan.clients.is_some(),
             deadline_ns: testbed.plan.deadline().map(Duration::nanos),
@@ -75,7 +78,7 @@ impl SavedTable {
             origin: Some(Origin::new(testbed)),
             rows: rows.to_vec(),
             testbed: Some(testbed.clone()),
-            version: Version::Current,
+            revision: Revision::CURRENT,
         }
     }
 
@@ -104,7 +107,7 @@ impl SavedTable {
             _ => return Ok(None),
         };
 
-        table.version = Version::of_file(&table.rows, table.origin.as_ref().map(|origin| &*origin.version));
+        table.revision = table.read_revision();
         table.set_testbed(table.read_testbed());
         if table.rows.is_empty() && table.repeatable().is_none() {
             return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
@@ -115,6 +118,22 @@ impl SavedTable {
             Some(row) => Err(damaged(format!("{} fails {} of {} runs", row.id, failed(row), row.runs))),
             None => Ok(Some(table)),
         }
+    }
+
+    fn read_revision(&self) -> Revision {
+        // A baseline without rows is run again.
+        if self.rows.is_empty() {
+            return Revision::CURRENT;
+        }
+
+        let origin = self.origin.as_ref();
+        let stated = origin.and_then(|origin| origin.revision);
+        stated.unwrap_or_else(|| unstated_revision(&self.rows, origin.map(|origin| &*origin.version)))
+    }
+
+    /// Whether its rows have measurements, and all else that came with them.
+    pub(super) fn has_measurements(&self) -> bool {
+        self.revision >= Revision::MEASUREMENTS
     }
 
     pub(super) fn set_testbed(&mut self, testbed: Option<Testbed>) {
@@ -195,12 +214,12 @@ impl SavedTable {
         }
     }
 
-    /// Whether the runs of another table had to meet shares in the same way. Version 0.1.12 asked less.
+    /// Whether the runs of another table had to meet shares in the same way.
     pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
         let has_periods = |table: &Self| {
-            table.version.has_measurements() && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
+            table.has_measurements() && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
         };
-        has_periods(self) == has_periods(other) || self.version.min(other.version).has_measurements()
+        has_periods(self) == has_periods(other) || self.has_measurements() && other.has_measurements()
     }
 
     /// Whether another table has the same faults, as far as both tell.

@@ -1,4 +1,4 @@
-//! The released JSON of rows, and of runs in results files.
+//! The JSON of rows, and of runs in results files.
 //!
 //! Keys are only ever added, and each added one is optional. Version 0.1.11 had only the figures of all
 //! clients together. They are still written, and stand in for the impact in its tables.

@@ -33,6 +33,7 @@ pub use draw::thin_load::RunRequest;
 pub use library::{FailureMode, FuzzReport, Fuzzer};
 pub use modes::layout::{Layout, LayoutLoss};
 pub use modes::mode::{Description, Family};
+pub use modes::revision::Revision;
 pub use modes::row_id::RowId;
 pub use run::early_end::judge_drawn;
 pub use run::measurement::{Figure, Measurement, clients_label};

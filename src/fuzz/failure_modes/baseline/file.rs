@@ -7,10 +7,9 @@ use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::gate::mostly_have_few_runs;
 use crate::fuzz::failure_modes::saved::Origin;
 use crate::fuzz::failure_modes::text::time;
-use crate::fuzz::failure_modes::version::Version;
 use crate::system::files::kinds::BASELINE_MARK;
 use serde::{Deserialize, Serialize};
-use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_fuzzer::failure_modes::{Revision, Row, RowId};
 
 const FORMAT: u32 = 2;
 
@@ -19,6 +18,9 @@ struct Head {
     format: u32,
     generator: String,
     version: String,
+    /// That of its `runs`, if it has any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Revision>,
     scenario: String,
     implementation: String,
     goal: Vec<String>,
@@ -76,12 +78,14 @@ impl Line {
 /// The baseline for a table of this version, given the `earlier` text of its file. None if that should stay:
 /// other seeds would change its rows, but not what it means. Rows with too few runs are renewed.
 pub(in crate::fuzz::failure_modes) fn write(table: &SavedTable, earlier: &str) -> Option<String> {
-    let Origin { version, text, has_clients, deadline_ns, recover_within_ns } =
+    let is_repeatable = table.repeatable().is_some();
+    let Origin { version, revision, text, has_clients, deadline_ns, recover_within_ns } =
         table.origin.clone().expect("this version made it");
     let head = Head {
         format: FORMAT,
         generator: BASELINE_MARK.into(),
         version,
+        revision: revision.filter(|_| !is_repeatable),
         scenario: table.scenario.clone(),
         implementation: table.implementation.clone(),
         goal: table.goal.clone(),
@@ -93,7 +97,6 @@ pub(in crate::fuzz::failure_modes) fn write(table: &SavedTable, earlier: &str) -
     let head = serde_json::to_string_pretty(&head).expect("plain data");
     let mut document = head.trim_end_matches(['\n', '}']).to_owned() + &list("text", text.lines());
 
-    let is_repeatable = table.repeatable().is_some();
     let is_rough = mostly_have_few_runs(&table.rows);
     let improves_rows = !is_rough && earlier.contains(r#""only_runs":"#);
     if is_repeatable
@@ -120,7 +123,7 @@ fn list(key: &str, items: impl Iterator<Item = impl Serialize>) -> String {
 
 pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, String> {
     let Document { head, text, runs } = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    let Head { format, version, has_clients, deadline_ns, recover_within_ns, .. } = head;
+    let Head { format, version, revision, has_clients, deadline_ns, recover_within_ns, .. } = head;
     if format != FORMAT {
         return Err(format!("it has format {format}, and this version reads only 1 and {FORMAT}"));
     }
@@ -134,6 +137,7 @@ pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, Str
         long_fault_ns: head.long_fault_ns,
         origin: Some(Origin {
             version,
+            revision,
             text: text.join("\n") + "\n",
             has_clients,
             deadline_ns,
@@ -141,6 +145,6 @@ pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, Str
         }),
         rows: runs,
         testbed: None,
-        version: Version::default(),
+        revision: Revision::default(),
     })
 }

@@ -6,11 +6,10 @@
 pub(super) mod file;
 
 use super::gate::{Side, in_terms_of, mostly_have_few_runs};
-use super::version::Version;
 use super::{Difference, Gate, SavedTable, run_as_written};
 use crate::experiment::Runner;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Table, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Revision, Row, RowId, Table, Testbed};
 use squall_judges::report::shell_word;
 
 /// A table that the user's scenario can be compared with.
@@ -50,7 +49,7 @@ impl Baseline {
     ) -> Result<Self, String> {
         let present = SavedTable::new(testbed, &[]);
         let Some((old, new)) =
-            table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| table.version > Version::V0_1_11)
+            table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| table.revision > Revision::FIRST)
         else {
             return Err(
                 "it has no runs of Squall 0.1.12 or later, and earlier versions drew other faults".into()
@@ -81,11 +80,11 @@ impl Baseline {
         // Saved runs can be compared only with runs that are made and judged in the same way.
         if let Some(old) = table.repeatable() {
             table.goal = old.goal.kept.clone();
-        } else if table.version < Version::Current
+        } else if table.revision < Revision::SHUFFLED
             && table.testbed.as_ref().is_some_and(|old| !old.draw(0).plan.faults.is_empty())
         {
             return Err("its runs lack the faults that last for the whole run".into());
-        } else if !table.version.has_measurements() {
+        } else if !table.has_measurements() {
             table.testbed = table.testbed.map(Testbed::without_share_periods);
         }
 

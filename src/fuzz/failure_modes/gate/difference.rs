@@ -5,9 +5,8 @@ use super::guarantees::{self, LostGuarantee};
 use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
 use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::SavedTable;
-use crate::fuzz::failure_modes::version::Version;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{Revision, Row, RowId, Testbed};
 use squall_judges::report::RunVerdict;
 
 /// One regression settles the verdict, so only this many rows get the runs to confirm theirs.
@@ -159,7 +158,7 @@ impl Difference {
             |row: &Row| row.is_weak() && old.row(row.id).is_none() && old_testbed.can_test(row.id);
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
 
-        let is_current = |table: &SavedTable| table.version == Version::Current;
+        let is_current = |table: &SavedTable| table.revision >= Revision::CURRENT;
         let draws_alike = is_current(old) == is_current(new)
             || !old_testbed.is_shuffled && old_testbed.plan.faults.is_empty();
         let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new) && draws_alike;

@@ -2,8 +2,7 @@
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
-use crate::fuzz::failure_modes::version::Version;
-use squall_fuzzer::failure_modes::{Demand, Row};
+use squall_fuzzer::failure_modes::{Demand, Revision, Row};
 use squall_judges::report::RunVerdict;
 
 /// The share of failed runs has to double, or to rise by this much.
@@ -21,8 +20,8 @@ const ERROR_OF_ALL_ROWS: f64 = 0.000_5;
 
 impl Rules<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
-        // An older version did not test every mode, so a row that it lacks may always have been weak.
-        let may_be_old = self.old.version == Version::V0_1_11 && self.new.version > Version::V0_1_11
+        // An older revision did not test every mode, so a row that it lacks may always have been weak.
+        let may_be_old = self.old.revision == Revision::FIRST && self.new.revision > Revision::FIRST
             || !self.draw_alike(new.id)
             || new.is_as_written()
                 && self.old.testbeds_with(self.new).is_none_or(|[old, new]| old.runs_like(new));

@@ -2,8 +2,7 @@
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
-use crate::fuzz::failure_modes::version::Version;
-use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
+use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Revision, Row};
 
 /// The probability that luck makes one test find one figure of one row clearly worse. A table has hundreds of
 /// figures, but few of them vary enough for a material change.
@@ -17,8 +16,8 @@ pub(super) const WHOLE: f64 = 1e9;
 
 impl Rules<'_> {
     pub(super) fn of_figures(&self, old: &Row, new: &Row) -> Vec<Shift> {
-        let oldest = self.old.version.min(self.new.version);
-        let is_measured = oldest.has_measurements();
+        let oldest = self.old.revision.min(self.new.revision);
+        let is_measured = oldest >= Revision::MEASUREMENTS;
 
         // Without measurements, the figures of a run include its cold start if that missed the goal.
         let has_cold_start =
@@ -45,8 +44,9 @@ impl Rules<'_> {
                     && known.is_clear >= shift.is_clear
             });
 
-            // Older versions also counted the wait for the next write as catching up.
-            let is_redefined = after.figure == Figure::CatchUp && self.old.version != self.new.version;
+            // Older revisions also counted the wait for the next write as catching up.
+            let is_redefined = after.figure == Figure::CatchUp
+                && (self.old.revision < Revision::SHUFFLED) != (self.new.revision < Revision::SHUFFLED);
             if !is_known && (is_fair && !is_redefined || shift.is_worse) {
                 shifts.push((after.figure, shift));
             }
@@ -91,10 +91,10 @@ impl Rules<'_> {
     }
 }
 
-/// The figures that a version without measurements kept of a row.
-fn old_figures(row: &Row, version: Version) -> Vec<Measurement<Vec<u64>>> {
+/// The figures that a revision without measurements kept of a row.
+fn old_figures(row: &Row, revision: Revision) -> Vec<Measurement<Vec<u64>>> {
     let outages =
-        if version == Version::V0_1_11 { &row.of_all_clients.outages_ns } else { &row.impact.outages_ns };
+        if revision == Revision::FIRST { &row.of_all_clients.outages_ns } else { &row.impact.outages_ns };
     let figures = [(Figure::Outage, outages), (Figure::Served, &row.impact.served_ppb)];
     figures.map(|(figure, values)| Measurement { figure, clients: None, value: values.clone() }).into()
 }

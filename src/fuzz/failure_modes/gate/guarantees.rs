@@ -63,11 +63,7 @@ fn of_reads(old: &SavedTable, new: &SavedTable) -> Option<LostGuarantee> {
     }
 
     let was_current = |row: &&Row| old.row(row.id).is_some_and(|old| old.stale_reads.is_none());
-    let rows = new
-        .rows
-        .iter()
-        .filter(|row| !row.is_of_pairs() && old.version.has_measurements())
-        .filter(was_current);
+    let rows = new.rows.iter().filter(|row| !row.is_of_pairs() && old.has_measurements()).filter(was_current);
     let reads = rows.filter_map(|row| row.stale_reads.as_ref()).max()?;
     Some(LostGuarantee::CurrentReads(reads.why.clone()))
 }

@@ -97,9 +97,9 @@ impl Rules<'_> {
         self.old.testbeds_with(self.new).is_some_and(|[old, new]| old.has_script_of(new))
     }
 
-    /// Whether the versions of both tables have the same fault for this row.
+    /// Whether the revisions of both tables have the same fault for this row.
     pub(super) fn draw_alike(&self, row: RowId) -> bool {
-        self.old.version.draws_like(self.new.version, row)
+        row.has_same_fault_in(self.old.revision, self.new.revision)
     }
 }
 

@@ -5,10 +5,9 @@ use super::difference::Difference;
 use super::rounds::{Effort, Rounds};
 use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
-use crate::fuzz::failure_modes::version::Version;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
 
-use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId, RunRequest, Table, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Revision, Row, RowId, RunRequest, Table, Testbed};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A table, and those of its runs that are at hand.
@@ -158,7 +157,7 @@ impl<'a> Runs<'a> {
         let mut testbed = testbed.clone();
         if let Some(before) = &old.table.testbed {
             testbed.schedule = before.schedule;
-            testbed.is_shuffled &= old.table.version == Version::Current;
+            testbed.is_shuffled &= old.table.revision >= Revision::SHUFFLED;
         }
         (None, Self::new(new, testbed))
     }

@@ -8,9 +8,9 @@ use crate::experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
 use crate::experiment::guarantees::Guarantee;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::examples::{ExampleRow, edited_table, goal, id, row, table, testbed};
-use crate::fuzz::failure_modes::version::Version;
+use crate::fuzz::failure_modes::version::unstated_revision;
 use serde_json::json;
-use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss};
+use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss, Revision, Row};
 use squall_judges::report::RunVerdict;
 
 const MS: u64 = 1_000_000;
@@ -42,8 +42,8 @@ fn reasons(old: ExampleRow, new: ExampleRow) -> Vec<String> {
     compare(&[old], &[new]).changes[0].reasons()
 }
 
-fn of_version(version: Version, rows: &[ExampleRow]) -> SavedTable {
-    SavedTable { version, ..table(rows) }
+fn of_revision(revision: Revision, rows: &[ExampleRow]) -> SavedTable {
+    SavedTable { revision, ..table(rows) }
 }
 
 #[test]
@@ -244,59 +244,74 @@ fn only_the_demands_of_both_goals_are_compared() {
 #[test]
 fn a_new_row_regresses_if_it_misses_what_the_baseline_was_asked() {
     let deaf = || row("leader-deaf");
-    let regressed = |version, new: ExampleRow| {
-        Difference::new(&of_version(version, &[crash()]), &table(&[crash(), new]), 0.0).regressed
+    let regressed = |revision, new: ExampleRow| {
+        Difference::new(&of_revision(revision, &[crash()]), &table(&[crash(), new]), 0.0).regressed
     };
-    assert!(!regressed(Version::Current, deaf()));
-    assert!(regressed(Version::Current, deaf().failing(1, 40)));
-    assert!(!regressed(Version::Current, deaf().missing(&Demand::Goal("another".into()), 40)));
+    assert!(!regressed(Revision::CURRENT, deaf()));
+    assert!(regressed(Revision::CURRENT, deaf().failing(1, 40)));
+    assert!(!regressed(Revision::CURRENT, deaf().missing(&Demand::Goal("another".into()), 40)));
 
     // An older version may have lacked the row, and not its weakness.
-    assert!(regressed(Version::V0_1_12, deaf().failing(1, 40)));
-    assert!(!regressed(Version::V0_1_12, row("power-cut").failing(1, 40)));
-    assert!(!regressed(Version::V0_1_11, deaf().failing(1, 40)));
-    assert!(regressed(Version::V0_1_11, deaf().unsafe_once()));
+    assert!(regressed(Revision::IMPACTS, deaf().failing(1, 40)));
+    assert!(!regressed(Revision::IMPACTS, row("power-cut").failing(1, 40)));
+    assert!(!regressed(Revision::FIRST, deaf().failing(1, 40)));
+    assert!(regressed(Revision::FIRST, deaf().unsafe_once()));
 }
 
 #[test]
 fn older_versions_are_compared_by_the_figures_that_they_kept() {
-    let since = |version, old: ExampleRow, new: ExampleRow| {
-        Difference::new(&of_version(version, &[old]), &table(&[new]), 0.0).changes[0].ruling
+    let since = |revision, old: ExampleRow, new: ExampleRow| {
+        Difference::new(&of_revision(revision, &[old]), &table(&[new]), 0.0).changes[0].ruling
     };
     let of_worst_group = || crash().impact("outages_ns", vec![800 * MS; 20]);
-    assert_eq!(since(Version::V0_1_12, crash(), of_worst_group()), Worse);
-    assert_eq!(since(Version::V0_1_11, crash(), of_worst_group()), Same);
-    assert_eq!(since(Version::V0_1_11, crash(), crash().outage(800)), Worse);
-    assert_eq!(since(Version::V0_1_12, crash().outage(800), crash()), NoneShown);
+    assert_eq!(since(Revision::IMPACTS, crash(), of_worst_group()), Worse);
+    assert_eq!(since(Revision::FIRST, crash(), of_worst_group()), Same);
+    assert_eq!(since(Revision::FIRST, crash(), crash().outage(800)), Worse);
+    assert_eq!(since(Revision::IMPACTS, crash().outage(800), crash()), NoneShown);
 
     // These figures include a cold start that missed the goal, and those faults had another size.
     let cold = crash().missing(&Demand::UnnamedColdStart, 1);
-    assert_eq!(since(Version::V0_1_12, cold, crash().outage(800)), NoneShown);
+    assert_eq!(since(Revision::IMPACTS, cold, crash().outage(800)), NoneShown);
     let disk = || row("leader-slow-disk");
-    assert_eq!(since(Version::V0_1_12, disk(), disk().outage(800)), NoneShown);
+    assert_eq!(since(Revision::IMPACTS, disk(), disk().outage(800)), NoneShown);
 }
 
 #[test]
 fn a_share_that_is_judged_more_strictly_is_another_goal() {
     let share = Demand::Goal(testbed(&[FURTHER_GOAL]).goal.kept[0].clone());
-    let since = |version, demand| {
-        let old = SavedTable { version, ..edited_table(&[FURTHER_GOAL], &[crash()]) };
+    let since = |revision, demand| {
+        let old = SavedTable { revision, ..edited_table(&[FURTHER_GOAL], &[crash()]) };
         Difference::new(&old, &edited_table(&[FURTHER_GOAL], &[crash().missing(demand, 40)]), 0.0).outcome()
     };
-    assert_eq!(since(Version::Current, &share), Outcome::Regression);
-    assert_eq!(since(Version::V0_1_12, &share), Outcome::OtherGoal);
-    assert_eq!(since(Version::V0_1_12, &goal()), Outcome::Regression);
+    assert_eq!(since(Revision::CURRENT, &share), Outcome::Regression);
+    assert_eq!(since(Revision::IMPACTS, &share), Outcome::OtherGoal);
+    assert_eq!(since(Revision::IMPACTS, &goal()), Outcome::Regression);
 }
 
 #[test]
-fn the_version_of_a_file_follows_from_its_rows() {
+fn a_file_that_states_no_revision_gets_it_from_its_rows() {
     let unmeasured = || crash().with("measurements", json!([]));
-    let version = |row: ExampleRow| Version::of_file(&[row.build()], Some("0.1.19"));
-    assert_eq!(version(row("no-fault")), Version::Current);
-    assert_eq!(version(unmeasured()), Version::V0_1_12);
-    assert_eq!(version(unmeasured().with("impact", json!(null))), Version::V0_1_11);
-    assert_eq!(Version::of_file(&[], Some("0.1.17")), Version::Current);
-    assert_eq!(Version::of_file(&[crash().build()], Some("0.1.17 mine 2")), Version::V0_1_17);
+    let revision = |row: ExampleRow, version| unstated_revision(&[row.build()], Some(version));
+    assert_eq!(revision(row("no-fault"), "0.1.19"), Revision::SHUFFLED);
+    assert_eq!(revision(crash(), "0.1.17 mine 2"), Revision::MEASUREMENTS);
+    assert_eq!(revision(unmeasured(), "0.1.19"), Revision::IMPACTS);
+    assert_eq!(revision(unmeasured().with("impact", json!(null)), "0.1.19"), Revision::FIRST);
+}
+
+#[test]
+fn a_file_has_the_revision_that_it_states_unless_it_is_run_again() {
+    let revision = |rows: &[Row]| {
+        let origin = json!({
+            "version": "0.1.22", "revision": Revision::MEASUREMENTS, "has_clients": false,
+            "text": r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3))"#,
+        });
+        let file = json!({
+            "implementation": "Squall", "goal": [], "long_fault_ns": 1, "origin": origin, "failure_modes": rows,
+        });
+        SavedTable::parse(&file.to_string()).expect("valid").expect("a table").revision
+    };
+    assert_eq!(revision(&[crash().build()]), Revision::MEASUREMENTS);
+    assert_eq!(revision(&[]), Revision::CURRENT);
 }
 
 #[test]
@@ -468,7 +483,7 @@ fn clusters_run_again_only_if_their_saved_runs_cannot_tell() {
         "the old table left that row out"
     );
     assert!(needs_runs(&table(&[]), &[], &[crash()]), "a baseline has no rows");
-    assert!(needs_runs(&of_version(Version::V0_1_12, &[crash()]), &[PRE_VOTE], &[crash()]));
+    assert!(needs_runs(&of_revision(Revision::IMPACTS, &[crash()]), &[PRE_VOTE], &[crash()]));
 
     let own_software = SavedTable { implementation: "mine".into(), ..old };
     assert!(!needs_runs(&own_software, &[LONGER_FAULTS], &[crash()]));

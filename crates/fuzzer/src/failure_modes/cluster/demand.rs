@@ -18,7 +18,7 @@ pub enum Demand {
     Recovery,
     /// Each member catches up after the faults, or is on its way.
     CatchUp,
-    /// Files of version 0.1.12 tell only these two apart.
+    /// One of the goal's expectations, after the warm-up or from the start. A stored run need not say which.
     Unnamed,
     UnnamedColdStart,
 }

@@ -104,7 +104,7 @@ impl Schedule {
         }
     }
 
-    /// The schedule of version 0.1.12, which judged a share only over the whole of its time.
+    /// A schedule that judges a share only over the whole of its time.
     pub(crate) fn without_share_periods(plan: &Plan, recover_within: Option<Duration>) -> Self {
         let mut goal = Goal::new(plan);
         goal.share_periods = SharePeriods::default();

@@ -173,7 +173,7 @@ impl Testbed {
         self.goal.length_for_shares > Duration::ZERO && self.schedule.share_periods != SharePeriods::ENDLESS
     }
 
-    /// This cluster with the schedule that version 0.1.12 gave it.
+    /// This cluster with a schedule that judges a share only over the whole of its time.
     #[must_use]
     pub fn without_share_periods(self) -> Self {
         if !self.has_share_periods() {

@@ -2,6 +2,7 @@
 
 use super::mode::Family::{self, Overload, Partitions, Unresponsive};
 use super::mode::{Aim, Description, Extent, Mode, Pattern};
+use super::revision::Revision;
 use super::sizes::{BUSY_FLUSH, FLOOD_FACTOR, LINK_DELAY, SHARED_FLUSH, SLOW_CLOCK_PPM, SLOW_FLUSH};
 use squall_core::plan::Action::{self, Clog, Crash, Deaf, DiskStall, Mute, Partition, Pause};
 use squall_core::plan::Shape::{self, Isolate};
@@ -78,7 +79,8 @@ pub(crate) static MODES: [Mode; 41] = [
         "The leader reaches only one follower, while all followers reach each other.",
         Extent::NodeOfMany,
         |aim| Partition(links_of_leader(aim.followers().into_iter().skip(1), false)),
-    ),
+    )
+    .revised_in(&[Revision::SHUFFLED]),
     mode(
         "bare-quorum",
         Partitions,
@@ -91,7 +93,8 @@ pub(crate) static MODES: [Mode; 41] = [
             let links = [(Leader, quorum[0])].into_iter().chain(pairs);
             Partition(Shape::Keep(links.map(|(from, to)| Edge { from, to, one_way: false }).collect()))
         },
-    ),
+    )
+    .revised_in(&[Revision::SHUFFLED]),
     mode(
         "minority-isolated",
         Partitions,
@@ -102,7 +105,8 @@ pub(crate) static MODES: [Mode; 41] = [
                 [Leader].into_iter().chain(aim.followers()).take((aim.plan.cluster.voters as usize - 1) / 2);
             Partition(Shape::Groups(vec![minority.collect(), vec![Rest]]))
         },
-    ),
+    )
+    .revised_in(&[Revision::SHUFFLED]),
     mode(
         "site-isolated",
         Partitions,
@@ -172,16 +176,19 @@ pub(crate) static MODES: [Mode; 41] = [
     }),
     node("leader-slow-disk", Unresponsive, "The leader's disk is failing, and flushes very slowly.", |aim| {
         aim.slow_disk(Leader, SLOW_FLUSH)
-    }),
+    })
+    .revised_in(&[Revision::MEASUREMENTS]),
     node("leader-busy-disk", Unresponsive, "The leader's disk is busy with other work.", |aim| {
         aim.slow_disk(Leader, BUSY_FLUSH)
-    }),
+    })
+    .revised_in(&[Revision::MEASUREMENTS]),
     node(
         "follower-slow-disk",
         Unresponsive,
         "One follower's disk is failing, and flushes very slowly.",
         |aim| aim.slow_disk(aim.follower, SLOW_FLUSH),
-    ),
+    )
+    .revised_in(&[Revision::MEASUREMENTS]),
     node(
         "rolling-restart",
         Unresponsive,
@@ -191,7 +198,8 @@ pub(crate) static MODES: [Mode; 41] = [
             hand_over: aim.plan.cluster.system.is_some_and(System::hands_over),
         },
     )
-    .happening(Pattern::InTurn),
+    .happening(Pattern::InTurn)
+    .revised_in(&[Revision::SHUFFLED]),
     mode(
         "leader-flood",
         Overload,
@@ -234,45 +242,52 @@ pub(crate) static MODES: [Mode; 41] = [
         "The disks of all nodes are slow, as on busy shared storage.",
         Extent::AllDisks,
         |aim| aim.slow_disk(All, SHARED_FLUSH),
-    ),
+    )
+    .revised_in(&[Revision::MEASUREMENTS]),
     mode("slow-links", Partitions, "All links between nodes are congested.", Extent::AllLinks, |_| {
         Action::Delay { links: Isolate(All), by: LINK_DELAY }
-    }),
+    })
+    .revised_in(&[Revision::MEASUREMENTS]),
     mode(
         "power-cut",
         Unresponsive,
         "All nodes lose power at once, and restart together.",
         Extent::AllNodes,
         |_| Crash(All),
-    ),
+    )
+    .revised_in(&[Revision::MEASUREMENTS]),
     node(
         "leader-suspended",
         Unresponsive,
         "The leader and its clock stop, like a suspended virtual machine. A reader gets to it first.",
         |_| Action::Suspend(Leader),
     )
-    .happening(Pattern::WithReader),
+    .happening(Pattern::WithReader)
+    .revised_in(&[Revision::MEASUREMENTS]),
     node(
         "leader-slow-clock",
         Partitions,
         "The leader is cut off while its clock runs slow. A reader stays with it.",
         |_| Action::Drift { nodes: Leader, ppm: SLOW_CLOCK_PPM },
     )
-    .happening(Pattern::WithReader),
+    .happening(Pattern::WithReader)
+    .revised_in(&[Revision::MEASUREMENTS]),
     node(
         "follower-snapshot",
         Unresponsive,
         "One follower is down until the log is compacted, and returns by snapshot.",
         |aim| Crash(aim.follower),
     )
-    .happening(Pattern::BySnapshot),
+    .happening(Pattern::BySnapshot)
+    .revised_in(&[Revision::MEASUREMENTS]),
     mode(
         "site-link-cut",
         Partitions,
         "Two sites and their clients can't reach each other. Both still reach the other sites.",
         Extent::TwoSites,
         |aim| aim.cut_between_sites(),
-    ),
+    )
+    .revised_in(&[Revision::MEASUREMENTS]),
 ];
 
 const fn mode(
@@ -282,7 +297,8 @@ const fn mode(
     extent: Extent,
     action: fn(&Aim<'_>) -> Action,
 ) -> Mode {
-    Mode { name, description: Description { family, sentence }, extent, pattern: Pattern::Once, action }
+    let description = Description { family, sentence };
+    Mode { name, description, extent, pattern: Pattern::Once, action, revisions: &[] }
 }
 
 const fn node(

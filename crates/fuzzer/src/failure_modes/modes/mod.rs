@@ -3,5 +3,6 @@
 pub(super) mod layout;
 pub(super) mod list;
 pub(super) mod mode;
+pub(super) mod revision;
 pub(super) mod row_id;
 pub(super) mod sizes;

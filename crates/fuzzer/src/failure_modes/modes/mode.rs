@@ -1,6 +1,7 @@
 //! The parts that a failure mode consists of.
 
 use super::layout::{Layout, Site};
+use super::revision::Revision;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, Plan, Target};
 use squall_core::time::Duration;
@@ -13,6 +14,8 @@ pub struct Mode {
     pub(crate) extent: Extent,
     pub(crate) pattern: Pattern,
     pub(crate) action: fn(&Aim<'_>) -> Action,
+    /// The revisions that added it or changed its fault.
+    pub(crate) revisions: &'static [Revision],
 }
 
 /// What a row tests, for a reader who does not know its name.
@@ -89,6 +92,10 @@ pub(crate) struct Aim<'a> {
 }
 
 impl Mode {
+    pub(super) const fn revised_in(self, revisions: &'static [Revision]) -> Self {
+        Self { revisions, ..self }
+    }
+
     pub(crate) const fn happening(self, pattern: Pattern) -> Self {
         Self { pattern, ..self }
     }

@@ -2,6 +2,7 @@
 
 use super::list::{LEADER_CRASH, MODES};
 use super::mode::{Description, Extent, Family, Mode};
+use super::revision::Revision;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -71,6 +72,12 @@ impl RowId {
     /// Whether its fault takes a whole site away.
     pub const fn takes_site(self) -> bool {
         matches!(self, Self::Single(Mode { extent: Extent::Site | Extent::CriticalSite, .. }))
+    }
+
+    /// Whether it has the same fault in two revisions.
+    pub fn has_same_fault_in(self, one: Revision, other: Revision) -> bool {
+        let Self::Single(mode) = self else { return true };
+        mode.revisions.iter().all(|revised| (one < *revised) == (other < *revised))
     }
 
     /// Whether a table has this row only if the layout is weak.

@@ -1,7 +1,6 @@
 //! What all clients together got in a run.
 //!
-//! Version 0.1.11 had only these figures, and the goal is judged by them. `impact` has those of the group
-//! that fared worst.
+//! The goal is judged by these figures. `impact` has those of the group that fared worst.
 
 use super::impact::{Finished, Impact, parts};
 use super::observation::RunResult;

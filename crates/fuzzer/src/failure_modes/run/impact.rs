@@ -30,10 +30,10 @@ pub(crate) struct Impact {
     /// The time after the warm-up, and the service that the clients of the goal lost in it.
     pub(crate) observed_ns: u64,
     pub(crate) lost_ns: u64,
-    /// Their availability after the warm-up, even where the other figures show a cold start. None in results
-    /// of version 0.1.12.
+    /// Their availability after the warm-up, even where the other figures show a cold start. None before
+    /// `Revision::MEASUREMENTS`.
     pub(crate) warm_served_ppb: Option<u64>,
-    /// The time of the faults; none in results of version 0.1.12.
+    /// The time of the faults; none before `Revision::MEASUREMENTS`.
     pub(crate) fault_ns: Option<u64>,
     pub(crate) margin: Margin,
     /// The greatest share that it took of any time which the goal allows.

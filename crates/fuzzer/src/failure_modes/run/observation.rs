@@ -31,7 +31,7 @@ pub struct Observation {
     pub is_thin: bool,
     /// The events that the run took, weighted as a budget counts them.
     pub cost: u64,
-    /// None in results of version 0.1.11.
+    /// None before `Revision::IMPACTS`.
     pub(crate) impact: Option<Impact>,
     pub(crate) of_all_clients: RunFigures,
     pub(crate) measurements: Vec<Measurement<u64>>,
@@ -58,7 +58,7 @@ impl Observation {
             && self.measurements == other.measurements
     }
 
-    /// Whether it was made after version 0.1.12, in which the sizes of faults followed the timers.
+    /// Whether its fault had the size that `sizes` gives it, and not one that followed the timers.
     pub(crate) fn has_fixed_sizes(&self) -> bool {
         self.impact.as_ref().is_some_and(|impact| impact.fault_ns.is_some())
     }

@@ -22,8 +22,7 @@ use std::cmp::Reverse;
 #[derive(Clone, Debug)]
 pub struct Row {
     pub id: RowId,
-    /// The size and the length of its fault, in words. None without a fault, and in tables up to version
-    /// 0.1.12.
+    /// The size and the length of its fault, in words. None without a fault, or if that is not known.
     pub size: Option<String>,
     pub runs: u64,
     /// How many of these had only a part of the load. They all passed, and are in no figure.
@@ -36,7 +35,7 @@ pub struct Row {
     pub stale_reads: Option<StaleReads>,
     pub impact: RowImpact,
     pub of_all_clients: RowFigures,
-    /// The figures of its runs with a long fault, for comparisons. Tables up to version 0.1.12 have none.
+    /// The figures of its runs with a long fault, for comparisons.
     pub measurements: Vec<Measurement<Vec<u64>>>,
     /// If it passes: the share of runs that may still fail, with 95 % confidence.
     pub may_still_fail: Option<f64>,

@@ -36,7 +36,7 @@ impl RowFigures {
         })
     }
 
-    /// The nearest impact that these figures give, for runs of version 0.1.11.
+    /// The nearest impact that these figures give, for runs that have none.
     pub(crate) fn estimated_impact(&self) -> RowImpact {
         RowImpact {
             typical_outage_ns: self.typical_outage_ns,

@@ -62,13 +62,13 @@ pub struct RowImpact {
     pub allowed_in_30_days_ns: Option<u64>,
     /// The share of its usual rate that a sequential caller keeps while the fault lasts, if one was tried.
     pub sequential_share: Option<f64>,
-    /// The longest outage and the availability in each of the first runs, for comparisons with version
-    /// 0.1.12.
+    /// The longest outage and the availability in each of the first runs, for comparisons with a table
+    /// that has no measurements.
     #[serde(default)]
     pub outages_ns: Vec<u64>,
     #[serde(default)]
     pub served_ppb: Vec<u64>,
-    /// Whether version 0.1.11 made the runs, so that these are only the nearest figures that it had.
+    /// Whether the runs have no impact, so that these are only the nearest figures of all clients together.
     #[serde(skip)]
     pub is_estimated: bool,
 }
