@@ -102,6 +102,18 @@ fn no_quirk_lacks_a_digest() {
 }
 
 #[test]
+fn other_implementations_refuse_every_quirk() {
+    for (name, value) in QUIRKS {
+        let text = format!(
+            r#"(format: 1, name: "test", duration: "1s",
+                cluster: (voters: 3, implementation: RaftRs, raft: ({name}: {value})))"#
+        );
+        let errors = squall_language::scenario::read(&text).err();
+        assert!(errors.is_some(), "`{name}` needs a row in `adapters/expressible/rows.rs`");
+    }
+}
+
+#[test]
 fn random_runs_draw_the_safe_quirks_and_pass() {
     let (profile, mut drawn) = (shipped("quirks"), BTreeSet::new());
     for seed in 0..200 {

@@ -29,8 +29,7 @@
 //! - `is` names the plan's field where the language calls it otherwise, `form` describes a value for which
 //!   the type's name says too little.
 //! - `#[describe("breaker", of = plan::Breaker)]` describes a type of the plan itself, with the same fields
-//!   or variants. With `non_exhaustive` such a struct is read by setting the fields of its default, and such
-//!   an enum may have further variants.
+//!   or variants. With `non_exhaustive` such an enum may have further variants.
 //!
 //! Values are written as in a scenario: `example = (from: "40s")`.
 
@@ -323,10 +322,7 @@ fn describe_struct(
     let Described { entries, reading, writing } = describe_fields(fields, &quote!(Self::ENTRIES), is_of_plan);
     let members: Vec<_> = fields.iter().map(|field| &field.member).collect();
     let values = (0..fields.len()).map(|number| format_ident!("value_{number}"));
-    let read = match arguments.has("non_exhaustive") {
-        true => quote!(let mut read = Self::default(); #(read.#members = #reading;)* read),
-        false => quote!(Self { #(#members: #reading),* }),
-    };
+    let read = quote!(Self { #(#members: #reading),* });
     let list = format!("list of {name}");
     quote! {
         const SECTION: Section = Section::new(#name, Kind::Struct, #about, <#target as Group>::ENTRIES);

@@ -277,14 +277,28 @@ pub enum Hits<Links, Nodes> {
     Nodes(Nodes),
 }
 
-/// The table of actions: the kind of each, and the field that says what it hits.
+/// Which runs may have an action.
+enum Usage {
+    /// Also random runs, which have to know how soon a cluster recovers from it.
+    Drawn,
+    /// Only those of scenarios.
+    Scripted,
+}
+
+/// The table of actions: the kind of each, the field that says what it hits, and its [`Usage`].
 macro_rules! actions {
-    ($($variant:ident $fields:tt => $kind:ident, $hits:ident($field:ident);)*) => {
+    ($($variant:ident $fields:tt => $kind:ident, $hits:ident($field:ident), $usage:ident;)*) => {
         impl Action {
             /// Its kind, as in records.
             pub const fn kind(&self) -> ActionKind {
                 match self {
                     $(Self::$variant { .. } => ActionKind::$kind,)*
+                }
+            }
+
+            const fn usage(&self) -> Usage {
+                match self {
+                    $(Self::$variant { .. } => Usage::$usage,)*
                 }
             }
 
@@ -306,64 +320,64 @@ macro_rules! actions {
 }
 
 actions! {
-    Partition(shape) => Partition, Links(shape);
-    Clog(shape) => Clog, Links(shape);
-    Flap { shape, .. } => Partition, Links(shape);
-    Lose { links, .. } => Lose, Links(links);
-    Duplicate { links, .. } => Duplicate, Links(links);
-    Delay { links, .. } => Delay, Links(links);
-    Corrupt { links, .. } => Corrupt, Links(links);
-    Misdirect { links, .. } => Misdirect, Links(links);
-    Replay { links, .. } => Replay, Links(links);
-    Crash(target) => Crash, Nodes(target);
-    Wipe(target) => Wipe, Nodes(target);
-    Deaf(target) => Deaf, Nodes(target);
-    Mute(target) => Mute, Nodes(target);
-    DiskStall(target) => DiskStall, Nodes(target);
-    DiskFull(target) => DiskFull, Nodes(target);
-    LoseFlush(target) => LoseFlush, Nodes(target);
-    Rot(target) => Rot, Nodes(target);
-    Drift { nodes, .. } => Drift, Nodes(nodes);
-    Starve { to, .. } => Starve, Nodes(to);
-    Skew { nodes, .. } => Skew, Nodes(nodes);
-    Step { nodes, .. } => Step, Nodes(nodes);
-    Pause(target) => Pause, Nodes(target);
-    Slow { target, .. } => Slow, Nodes(target);
-    Flood { target, .. } => Flood, Nodes(target);
-    Forge { to, .. } => Forge, Nodes(to);
-    Transfer(target) => Transfer, Nodes(target);
-    AddLearner(target) => AddLearner, Nodes(target);
-    Promote(target) => Promote, Nodes(target);
-    Remove(target) => Remove, Nodes(target);
-    SlowDisk { target, .. } => SlowDisk, Nodes(target);
-    ApplyStall(target) => ApplyStall, Nodes(target);
-    Amnesia(target) => Amnesia, Nodes(target);
-    Restore { target, .. } => Restore, Nodes(target);
-    AddVoter(target) => AddVoter, Nodes(target);
-    Demote(target) => Demote, Nodes(target);
-    SetVoters(target) => SetVoters, Nodes(target);
-    Stop { target, .. } => Stop, Nodes(target);
-    ForceVoters(target) => ForceVoters, Nodes(target);
-    WriteErrors(target) => WriteErrors, Nodes(target);
-    NewAddress(target) => NewAddress, Nodes(target);
-    QuotaAlarm(target) => QuotaAlarm, Nodes(target);
-    NewClusterId(target) => NewClusterId, Nodes(target);
-    OperatorAt(target) => OperatorAt, Nodes(target);
-    Reinstall(target) => Reinstall, Nodes(target);
-    Configure { target, .. } => Configure, Nodes(target);
-    Hang(target) => Hang, Nodes(target);
-    Diverge(target) => Diverge, Nodes(target);
-    RotIn { target, .. } => Rot, Nodes(target);
-    TruncateLog { target, .. } => TruncateLog, Nodes(target);
-    CopyDisk { to, .. } => CopyDisk, Nodes(to);
-    SizeLimit { to, .. } => SizeLimit, Nodes(to);
-    SlowStateMachine { target, .. } => SlowStateMachine, Nodes(target);
-    Replace { old, .. } => Replace, Nodes(old);
-    Suspend(target) => Pause, Nodes(target);
-    StaleAddress { of, .. } => NewAddress, Nodes(of);
-    StepDown(target) => StepDown, Nodes(target);
-    Campaign(target) => Campaign, Nodes(target);
-    TakeSnapshot(target) => TakeSnapshot, Nodes(target);
+    Partition(shape) => Partition, Links(shape), Drawn;
+    Clog(shape) => Clog, Links(shape), Drawn;
+    Flap { shape, .. } => Partition, Links(shape), Drawn;
+    Lose { links, .. } => Lose, Links(links), Drawn;
+    Duplicate { links, .. } => Duplicate, Links(links), Drawn;
+    Delay { links, .. } => Delay, Links(links), Drawn;
+    Corrupt { links, .. } => Corrupt, Links(links), Drawn;
+    Misdirect { links, .. } => Misdirect, Links(links), Drawn;
+    Replay { links, .. } => Replay, Links(links), Drawn;
+    Crash(target) => Crash, Nodes(target), Drawn;
+    Wipe(target) => Wipe, Nodes(target), Drawn;
+    Deaf(target) => Deaf, Nodes(target), Drawn;
+    Mute(target) => Mute, Nodes(target), Drawn;
+    DiskStall(target) => DiskStall, Nodes(target), Drawn;
+    DiskFull(target) => DiskFull, Nodes(target), Drawn;
+    LoseFlush(target) => LoseFlush, Nodes(target), Drawn;
+    Rot(target) => Rot, Nodes(target), Drawn;
+    Drift { nodes, .. } => Drift, Nodes(nodes), Drawn;
+    Starve { to, .. } => Starve, Nodes(to), Drawn;
+    Skew { nodes, .. } => Skew, Nodes(nodes), Drawn;
+    Step { nodes, .. } => Step, Nodes(nodes), Drawn;
+    Pause(target) => Pause, Nodes(target), Drawn;
+    Slow { target, .. } => Slow, Nodes(target), Drawn;
+    Flood { target, .. } => Flood, Nodes(target), Drawn;
+    Forge { to, .. } => Forge, Nodes(to), Drawn;
+    Transfer(target) => Transfer, Nodes(target), Drawn;
+    AddLearner(target) => AddLearner, Nodes(target), Drawn;
+    Promote(target) => Promote, Nodes(target), Drawn;
+    Remove(target) => Remove, Nodes(target), Drawn;
+    SlowDisk { target, .. } => SlowDisk, Nodes(target), Drawn;
+    ApplyStall(target) => ApplyStall, Nodes(target), Drawn;
+    Amnesia(target) => Amnesia, Nodes(target), Scripted;
+    Restore { target, .. } => Restore, Nodes(target), Scripted;
+    AddVoter(target) => AddVoter, Nodes(target), Drawn;
+    Demote(target) => Demote, Nodes(target), Drawn;
+    SetVoters(target) => SetVoters, Nodes(target), Drawn;
+    Stop { target, .. } => Stop, Nodes(target), Drawn;
+    ForceVoters(target) => ForceVoters, Nodes(target), Scripted;
+    WriteErrors(target) => WriteErrors, Nodes(target), Scripted;
+    NewAddress(target) => NewAddress, Nodes(target), Scripted;
+    QuotaAlarm(target) => QuotaAlarm, Nodes(target), Scripted;
+    NewClusterId(target) => NewClusterId, Nodes(target), Scripted;
+    OperatorAt(target) => OperatorAt, Nodes(target), Drawn;
+    Reinstall(target) => Reinstall, Nodes(target), Scripted;
+    Configure { target, .. } => Configure, Nodes(target), Scripted;
+    Hang(target) => Hang, Nodes(target), Scripted;
+    Diverge(target) => Diverge, Nodes(target), Scripted;
+    RotIn { target, .. } => Rot, Nodes(target), Scripted;
+    TruncateLog { target, .. } => TruncateLog, Nodes(target), Scripted;
+    CopyDisk { to, .. } => CopyDisk, Nodes(to), Scripted;
+    SizeLimit { to, .. } => SizeLimit, Nodes(to), Scripted;
+    SlowStateMachine { target, .. } => SlowStateMachine, Nodes(target), Scripted;
+    Replace { old, .. } => Replace, Nodes(old), Drawn;
+    Suspend(target) => Pause, Nodes(target), Scripted;
+    StaleAddress { of, .. } => NewAddress, Nodes(of), Scripted;
+    StepDown(target) => StepDown, Nodes(target), Drawn;
+    Campaign(target) => Campaign, Nodes(target), Drawn;
+    TakeSnapshot(target) => TakeSnapshot, Nodes(target), Drawn;
 }
 
 impl Action {
@@ -380,30 +394,9 @@ impl Action {
         self.kind().takes_down()
     }
 
-    /// Whether profiles may draw it: random runs know how soon a cluster has to recover from it.
+    /// Whether profiles may draw it.
     pub const fn can_be_drawn(&self) -> bool {
-        !matches!(
-            self,
-            Self::Amnesia(_)
-                | Self::Reinstall(_)
-                | Self::CopyDisk { .. }
-                | Self::SizeLimit { .. }
-                | Self::Stop { hand_over: true, .. }
-                | Self::ForceVoters(_)
-                | Self::WriteErrors(_)
-                | Self::NewAddress(_)
-                | Self::QuotaAlarm(_)
-                | Self::NewClusterId(_)
-                | Self::SlowStateMachine { .. }
-                | Self::Restore { .. }
-                | Self::TruncateLog { .. }
-                | Self::Configure { .. }
-                | Self::Hang(_)
-                | Self::Diverge(_)
-                | Self::RotIn { .. }
-                | Self::Suspend(_)
-                | Self::StaleAddress { .. }
-        )
+        matches!(self.usage(), Usage::Drawn) && !matches!(self, Self::Stop { hand_over: true, .. })
     }
 
     /// Whether it destroys disks, so that nodes may stay silent for good.

@@ -15,8 +15,8 @@ pub struct Clients {
     pub start: Time,
     /// When each client begins its operations.
     pub arrival: Arrival,
-    /// Whether they begin no operations but the `requests`, whatever `arrival` says. A scenario writes this as
-    /// `arrival: Scripted`.
+    /// Whether they begin no operations but the `requests`, whatever `arrival` says. A scenario writes this
+    /// as `arrival: Scripted`.
     pub only_requests: bool,
     /// The shares of puts, gets and compare-and-sets.
     pub mix: Mix,

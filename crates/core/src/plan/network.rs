@@ -12,8 +12,8 @@ pub struct Network {
     pub transport: Transport,
     /// Links between nodes.
     pub default: Link,
-    /// The places at which nodes run. A run does not depend on them: their links are in `links`, their clients
-    /// are a group, and their names as targets are in [`Plan::names`].
+    /// The places at which nodes run. A run does not depend on them: their links are in `links`, their
+    /// clients are a group, and their names as targets are in [`Plan::names`].
     pub sites: Vec<Site>,
     /// Exceptions for directed links between nodes. The last one for a pair counts.
     pub links: Vec<(NodeId, NodeId, Link)>,

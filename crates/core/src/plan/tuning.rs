@@ -1,7 +1,7 @@
 //! Settings of Raft that change during a run.
 
 use super::{Action, Plan};
-use crate::replica::Options;
+use crate::replica::{Flow, Options, Quirks};
 
 /// New values for some settings of Raft.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,6 +21,17 @@ macro_rules! tunable {
 
             /// Overwrites the settings that it names.
             pub fn apply(&self, options: &mut Options) {
+                // The rest can't change. A new setting does not compile until it is listed here or in
+                // `tunable!`.
+                let Options {
+                    $($option: _,)* eager_votes: _, reads: _, changes: _, bug: _,
+                    flow: Flow { $($flow: _,)* max_early_bytes: _ },
+                    quirks: Quirks {
+                        $($quirk: _,)* vote_ignores_logs: _, snapshot_bytes: _,
+                        is_witness: _, reports_snapshots: _, system: _,
+                    },
+                } = options;
+
                 for name in &self.names {
                     match *name {
                         $(stringify!($option) => options.$option = self.options.$option,)*

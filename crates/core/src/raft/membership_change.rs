@@ -244,7 +244,8 @@ impl Raft {
         if self.transfer.is_some() {
             return;
         }
-        quirk!(self.options.quirks.demote_old_voters => let members = self.with_old_voters_as_learners(members));
+        quirk!(self.options.quirks.demote_old_voters
+            => let members = self.with_old_voters_as_learners(members));
         let index = self.append_membership_entry(members, out);
         self.memberships.named.push(Membership { index, members });
         let before = self.update_members(out);

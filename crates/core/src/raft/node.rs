@@ -178,7 +178,8 @@ impl Raft {
         if place.is_none() && (!message.is_request() || from == self.id) {
             return;
         }
-        quirk!(self.options.quirks.ignore_unknown_candidates && self.is_unknown_candidate(from, &message) => return);
+        quirk!(self.options.quirks.ignore_unknown_candidates && self.is_unknown_candidate(from, &message)
+            => return);
         if let Message::RequestVote(request) = &message
             && let Some(why) = self.reason_to_ignore_request(from, request)
         {

@@ -130,8 +130,8 @@ pub struct Quirks {
     pub refuse_early_promotion: bool,
     /// The longest lease of a leader; `None` for as long as its minimum election timeout allows.
     pub max_lease: Option<Duration>,
-    /// Whether this node never campaigns, and answers no reads. This field and the next two are no settings of
-    /// Raft in a scenario: the simulator derives them for each node from the rest of the plan.
+    /// Whether this node never campaigns, and answers no reads. This field and the next two are no settings
+    /// of Raft in a scenario: the simulator derives them for each node from the rest of the plan.
     pub is_witness: bool,
     /// Whether a leader reports each snapshot that it begins to send.
     pub reports_snapshots: bool,

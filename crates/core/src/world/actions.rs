@@ -198,8 +198,45 @@ impl<O: Observer> World<'_, O> {
                 self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
             }
             Action::Skew { ahead_ns, .. } => self.step_clock(node, -*ahead_ns),
-            _ if action.takes_down() => self.restart(node),
-            _ => {}
+            Action::Crash(_)
+            | Action::Wipe(_)
+            | Action::Amnesia(_)
+            | Action::Restore { .. }
+            | Action::Reinstall(_)
+            | Action::TruncateLog { .. }
+            | Action::CopyDisk { .. } => self.restart(node),
+            // These act only once, or the world looks them up while they are active.
+            Action::Rot(_)
+            | Action::Starve { .. }
+            | Action::Step { .. }
+            | Action::Flood { .. }
+            | Action::Forge { .. }
+            | Action::Transfer(_)
+            | Action::AddLearner(_)
+            | Action::Promote(_)
+            | Action::Remove(_)
+            | Action::AddVoter(_)
+            | Action::Demote(_)
+            | Action::SetVoters(_)
+            | Action::ForceVoters(_)
+            | Action::NewAddress(_)
+            | Action::OperatorAt(_)
+            | Action::RotIn { .. }
+            | Action::SizeLimit { .. }
+            | Action::Replace { .. }
+            | Action::StaleAddress { .. }
+            | Action::StepDown(_)
+            | Action::Campaign(_)
+            | Action::TakeSnapshot(_) => {}
+            Action::Partition(_)
+            | Action::Clog(_)
+            | Action::Flap { .. }
+            | Action::Lose { .. }
+            | Action::Duplicate { .. }
+            | Action::Delay { .. }
+            | Action::Corrupt { .. }
+            | Action::Misdirect { .. }
+            | Action::Replay { .. } => unreachable!("this action hits links"),
         }
     }
 

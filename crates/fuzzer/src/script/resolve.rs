@@ -69,8 +69,9 @@ impl Observer for Resolver {
 
 impl Resolver {
     /// The observed run of this plan and seed as a script: every fault has a fixed time and fixed targets, in
-    /// order of beginning, and sites are spelt out. The script gives the same digest. Expectations about a fault refer to its times
-    /// instead. Those about a fault that never began, or about skipped faults, are left out.
+    /// order of beginning, and sites are spelt out. The script gives the same digest. Expectations about a
+    /// fault refer to its times instead. Those about a fault that never began, or about skipped faults, are
+    /// left out.
     pub fn script(&self, plan: &Plan, seed: u64) -> Plan {
         let faults = self.faults.iter().map(|observed| self.fault(observed, plan)).collect();
         let settle = plan.settle.map(|settle| {

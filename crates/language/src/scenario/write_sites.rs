@@ -104,8 +104,10 @@ mod tests {
             r#"(format: 1, name: "sites", duration: "9s", cluster: (voters: 5),
                 network: (
                     default: (bandwidth: 1000000),
-                    sites: [(name: "a", nodes: [1, 2], clients: 1), (name: "b", nodes: [3, 4]), (name: "c", nodes: [5], clients: 2)],
-                    between: [(sites: ("b", "a"), latency: "9ms"), (sites: ("a", "c"), loss: 0.1), (sites: ("b", "c"), bandwidth: 5000)],
+                    sites: [(name: "a", nodes: [1, 2], clients: 1), (name: "b", nodes: [3, 4]),
+                        (name: "c", nodes: [5], clients: 2)],
+                    between: [(sites: ("b", "a"), latency: "9ms"), (sites: ("a", "c"), loss: 0.1),
+                        (sites: ("b", "c"), bandwidth: 5000)],
                     links: [{links}]),
                 clients: (count: 5, groups: [(name: "app", nodes: [1])]),
                 faults: [(at: "5s", for: "1s", do: Crash("b"))])"#

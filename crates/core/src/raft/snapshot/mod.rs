@@ -296,7 +296,8 @@ impl Raft {
         quirk!(self.holds_chunk_back(place, age) => return);
         let snapshot = self.snapshots.get(index).expect("a server that has cut its log has a snapshot");
         let chunk = Cow::from(self.chunk(snapshot, offset as usize));
-        quirk!(self.options.quirks.snapshot_bytes.is_some() => let chunk = self.padded_chunk(snapshot, offset));
+        quirk!(self.options.quirks.snapshot_bytes.is_some()
+            => let chunk = self.padded_chunk(snapshot, offset));
         let mut membership = Vec::new();
         snapshot.membership.iter().for_each(|it| it.encode(&mut membership));
         let message = Message::InstallSnapshot(InstallSnapshot {
@@ -319,7 +320,8 @@ impl Raft {
 
     /// The number of bytes that are sent for a snapshot.
     fn size_to_send(&self, snapshot: &Snapshot) -> usize {
-        quirk!(self.options.quirks.snapshot_bytes.is_some() => return self.padding(snapshot) + snapshot.data.len());
+        quirk!(self.options.quirks.snapshot_bytes.is_some()
+            => return self.padding(snapshot) + snapshot.data.len());
         snapshot.data.len()
     }
 

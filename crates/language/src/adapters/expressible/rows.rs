@@ -21,11 +21,13 @@ const fn always(switch: &'static str, means: [Meaning; 3]) -> Row {
 }
 
 /// The row of a field of [`Quirks`].
-macro_rules! variation {
+macro_rules! quirk {
     ($field:ident $(: $on:literal)?, $means:literal) => {
         Row {
             switch: concat!(stringify!($field) $(, ": ", $on)?),
-            asked: |plan| raft(plan.cluster.raft.quirks.$field != Quirks::default().$field, stringify!($field)),
+            asked: |plan| {
+                raft(plan.cluster.raft.quirks.$field != Quirks::default().$field, stringify!($field))
+            },
             leave_out: |plan| plan.cluster.raft.quirks.$field = Quirks::default().$field,
             means: [Means($means), ONLY_SQUALL, ONLY_SQUALL],
         }
@@ -437,29 +439,29 @@ pub(super) const ROWS: &[Row] = &[
     action!(StepDown, "a leader resigns without a successor"),
     action!(Campaign, "an election timer runs out at once"),
     action!(TakeSnapshot, "an operator asks for a snapshot"),
-    variation!(demote_old_voters: true, "voters that are replaced stay as learners"),
-    variation!(refuse_early_promotion: true, "a leader refuses to promote a learner that is behind"),
-    variation!(snapshot_bytes, "how large a snapshot is on links"),
-    variation!(max_snapshots_sent, "when a leader gives up on a follower"),
-    variation!(compact_during_transfers: true, "a leader compacts entries that follow a snapshot on its way"),
-    variation!(candidate_timeout, "candidates have a timer of their own"),
-    variation!(wait_for_own_disk: true, "a leader commits only entries that are on its own disk"),
-    variation!(resend_lost_entries: true, "a leader sends entries again that a follower has lost"),
-    variation!(quorum_timeout, "how long a leader goes on without a majority"),
-    variation!(max_lease, "how long a lease lasts at most"),
-    variation!(trailing_bytes, "how much of the log stays behind a snapshot"),
-    variation!(snapshot_transfer, "how long a snapshot takes to send"),
-    variation!(snapshot_timeout, "when a snapshot transfer begins anew"),
-    variation!(max_learners, "a leader refuses to add more learners"),
-    variation!(keep_log_for_followers: true, "a leader compacts no entry that a member lacks"),
-    variation!(unchecked_changes: true, "a change may leave no quorum of reachable voters"),
-    variation!(leader_not_sticky: true, "a leader grants votes and pre-votes that its followers refuse for its sake"),
-    variation!(sticky_against_transfers: true, "sticky followers also ignore the successor that their leader has chosen"),
-    variation!(pre_vote_ignores_logs: true, "a node grants a pre-vote to one whose log is behind"),
-    variation!(vote_ignores_logs: true, "a node votes for a candidate whose log is behind"),
-    variation!(only_voters_campaign: true, "a node stops campaigning as soon as its removal is in its log, committed or not"),
-    variation!(ignore_unknown_candidates: true, "a node ignores candidates that are no voters as far as it knows"),
-    variation!(unchecked_transfers: true, "a leader asks its successor to campaign without bringing it up to date"),
+    quirk!(demote_old_voters: true, "voters that are replaced stay as learners"),
+    quirk!(refuse_early_promotion: true, "a leader refuses to promote a learner that is behind"),
+    quirk!(snapshot_bytes, "how large a snapshot is on links"),
+    quirk!(max_snapshots_sent, "when a leader gives up on a follower"),
+    quirk!(compact_during_transfers: true, "a leader compacts entries that follow a snapshot on its way"),
+    quirk!(candidate_timeout, "candidates have a timer of their own"),
+    quirk!(wait_for_own_disk: true, "a leader commits only entries that are on its own disk"),
+    quirk!(resend_lost_entries: true, "a leader sends entries again that a follower has lost"),
+    quirk!(quorum_timeout, "how long a leader goes on without a majority"),
+    quirk!(max_lease, "how long a lease lasts at most"),
+    quirk!(trailing_bytes, "how much of the log stays behind a snapshot"),
+    quirk!(snapshot_transfer, "how long a snapshot takes to send"),
+    quirk!(snapshot_timeout, "when a snapshot transfer begins anew"),
+    quirk!(max_learners, "a leader refuses to add more learners"),
+    quirk!(keep_log_for_followers: true, "a leader compacts no entry that a member lacks"),
+    quirk!(unchecked_changes: true, "a change may leave no quorum of reachable voters"),
+    quirk!(leader_not_sticky: true, "a leader grants votes and pre-votes that its followers refuse for its sake"),
+    quirk!(sticky_against_transfers: true, "sticky followers also ignore the successor that their leader has chosen"),
+    quirk!(pre_vote_ignores_logs: true, "a node grants a pre-vote to one whose log is behind"),
+    quirk!(vote_ignores_logs: true, "a node votes for a candidate whose log is behind"),
+    quirk!(only_voters_campaign: true, "a node stops campaigning as soon as its removal is in its log, committed or not"),
+    quirk!(ignore_unknown_candidates: true, "a node ignores candidates that are no voters as far as it knows"),
+    quirk!(unchecked_transfers: true, "a leader asks its successor to campaign without bringing it up to date"),
     Row {
         switch: "rpc.serial",
         asked: |plan| at(plan.cluster.rpc.serial, Place::Rpc("serial")),

@@ -2,8 +2,8 @@
 //!
 //! From a description come reading, defaults, limits, writing and the tables of the manual. The crate
 //! `squall-describe` lists what can be said of a field. Where the plan has the same type, that type is
-//! described itself (`of = ..`): adding a kind of fault takes its variant in the plan and its row in
-//! [`actions`], and a switch of Raft its field there and its row in [`raft`].
+//! described itself (`of = ..`), and the compiler then demands a row here for each of its fields and
+//! variants.
 //!
 //! What a value means together with others is checked in `validate`.
 
