@@ -47,6 +47,7 @@ impl Recovery {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use squall_fuzzer::runner::Run;
 
     #[test]
     fn a_skipped_fault_does_not_shorten_the_recovery() {
@@ -56,7 +57,7 @@ mod tests {
                     faults: [(at: "1s", do: Crash(Leader)), {more}])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("valid");
-            Recovery::of(&squall_fuzzer::runner::report(&plan)).expect("a fault").time_ns
+            Recovery::of(&Run::new(&plan).one_of_many().judge().report()).expect("a fault").time_ns
         };
         assert!(recovery("") > 0);
         assert_eq!(recovery(r#"(when: Elected(9), until: "3s", do: Pause(Leader))"#), recovery(""));

@@ -458,13 +458,14 @@ fn start_of_counting(original: &Plan, variant: &Plan, report: &Assessment) -> Ti
 #[cfg(test)]
 mod tests {
     use super::*;
+    use squall_fuzzer::runner::Run;
 
     #[test]
     fn the_type_of_an_expectation_says_whether_it_depends_on_outages() {
         let text = r#"(format: 1, name: "test", duration: "1s", cluster: (voters: 3), clients: (count: 1),
             expect: [Availability(at_least: 0.5), TermAtMost(9)])"#;
         let (plan, _) = squall_language::scenario::read(text).expect("valid");
-        let mut report = squall_fuzzer::runner::report(&plan);
+        let mut report = Run::new(&plan).one_of_many().judge().report();
         report.expectations[0].text = "Uptime".into();
         report.expectations[1].text = "Settled term".into();
 

@@ -10,7 +10,7 @@ use squall_core::trace::FaultSource;
 use squall_fuzzer::fuzz::{Failure, Signature};
 use squall_fuzzer::runner;
 use squall_fuzzer::runner::{Finding, Run, shrunk};
-use squall_judges::report::{Assessment, Judgement, Judges, Part, RunVerdict};
+use squall_judges::report::{Assessment, Judgement, Part, RunVerdict};
 use squall_language::scenario;
 
 /// Why a run gives no script.
@@ -28,7 +28,7 @@ pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
 
     // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test
     // an operation that only chance has refused.
-    let mut alone = Run::new(&script).judge_with(Judges::new(&script)).assess();
+    let mut alone = Run::new(&script).one_of_many().judge().assess();
     alone.untested.retain(|untested| {
         let Part::Operation(FaultSource::Fault(place)) = untested.part else { return true };
         let is_by_chance = report.untested.is_empty();

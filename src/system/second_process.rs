@@ -5,7 +5,7 @@ use anyhow::{Context, anyhow};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
-use squall_fuzzer::runner::{self, Checkpoints, Difference, Options, Run, Window};
+use squall_fuzzer::runner::{self, Checkpoints, Difference, Run, Window};
 use squall_judges::report::Judges;
 use squall_language::{adapters, scenario};
 use std::io::Write;
@@ -25,7 +25,7 @@ pub(crate) struct Again<'a> {
     pub(crate) disturb: bool,
 }
 
-impl Again<'_> {
+impl<'plan> Again<'plan> {
     /// Repeats the run in a second process and compares its checkpoints with `ours`. Returns the difference,
     /// if any.
     pub(crate) fn compare(&self, ours: &[String]) -> anyhow::Result<Option<String>> {
@@ -47,13 +47,14 @@ impl Again<'_> {
         Ok(Some(format!("{shown}\n{}", runner::ADVICE)))
     }
 
-    /// The options of the run, the same for the first time and for each repetition.
-    pub(crate) fn options(&self) -> Options {
-        Options {
-            disturbance: self.disturb.then(wall_clock_noise),
-            until: self.until.map(|until| Time::ZERO + until),
-            ..Options::default()
-        }
+    /// The run, the same for the first time and for each repetition.
+    pub(crate) fn run<'run>(&self) -> Run<'plan, 'run> {
+        Run::new(self.plan).until(self.end()).disturbed_by(self.disturb.then(wall_clock_noise))
+    }
+
+    /// The time at which the run stops early.
+    pub(crate) fn end(&self) -> Option<Time> {
+        self.until.map(|until| Time::ZERO + until)
     }
 
     /// Repeats the run in this process. Returns the records of a range, or else the run's checkpoints.
@@ -74,12 +75,11 @@ impl Again<'_> {
 
     /// Repeats the run in this process. After a panic the records up to it are compared.
     fn here(&self, observer: &mut dyn Observer) {
-        let options = self.options();
         if self.fail_fast {
             let judges = Judges::new(self.plan).stopping_at_violation(true);
-            Run::new(self.plan).with_options(&options).observed_by(observer).judge_with(judges);
+            self.run().observed_by(observer).judge_with(judges);
         } else {
-            let _ = runner::watch(self.plan, self.plan.seed, observer, &options);
+            let _ = self.run().watch(observer);
         }
     }
 

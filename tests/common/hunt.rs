@@ -6,8 +6,8 @@ use squall::internal::gallery::{Breaks, Exhibit, GALLERY};
 use squall_core::plan::{Plan, Profile};
 use squall_core::replica::Bug;
 use squall_fuzzer::fuzz::{Strategy, draw};
-use squall_fuzzer::runner::{Hunt, Options, in_order, judge};
-use squall_judges::report::{Judges, Report};
+use squall_fuzzer::runner::{Hunt, Run, in_order};
+use squall_judges::report::Report;
 use squall_language::adapters::{SharedSoftware, hand_in};
 use squall_language::scenario::read_profile;
 use std::ops::ControlFlow;
@@ -81,9 +81,8 @@ pub fn hunt_over(software: SharedSoftware, profile: &Profile, strategy: Strategy
 }
 
 pub fn report(plan: &Plan) -> Report {
-    let mut judges = Judges::new(plan);
-    let outcome = judge(plan, &mut judges, &mut [], &Options::default());
-    Report::new(plan, &judges, &outcome)
+    let run = Run::new(plan).judge();
+    Report::new(plan, &run.judges, &run.outcome)
 }
 
 /// One run of a profile.

@@ -9,8 +9,8 @@ pub(crate) use seeds::some_of;
 use squall_core::plan::Plan;
 use squall_core::trace::{Observer, Record};
 use squall_core::world::End;
-use squall_fuzzer::runner::{Options, judge, watch};
-use squall_judges::report::{Judges, Report};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::Report;
 use squall_language::adapters::{SharedSoftware, hand_in};
 use std::path::{Path, PathBuf};
 
@@ -40,7 +40,7 @@ pub fn loaded(network: &str, faults: &str) -> Plan {
 
 /// Runs a plan with a seed.
 pub fn run(plan: &Plan, seed: u64, observer: &mut dyn Observer) -> End {
-    watch(plan, seed, observer, &Options::default()).expect("no panic")
+    Run::new(plan).with_seed(seed).watch(observer).expect("no panic")
 }
 
 /// Runs a plan with a seed and keeps all records.
@@ -63,10 +63,14 @@ pub fn shipped(name: &str) -> Plan {
 
 /// The report on a run of a plan with a seed.
 pub fn report(plan: &Plan, seed: u64) -> Report {
-    let mut judges = Judges::new(plan);
-    let outcome = judge(&Plan { seed, ..plan.clone() }, &mut judges, &mut [], &Options::default());
-    assert_eq!(outcome.panicked, None);
-    Report::new(plan, &judges, &outcome)
+    let run = Run::new(plan).with_seed(seed).judge();
+    assert_eq!(run.outcome.panicked, None);
+    Report::new(plan, &run.judges, &run.outcome)
+}
+
+/// The whole report on a plan with its own seed, as one run of many.
+pub fn report_of(plan: &Plan) -> Report {
+    Run::new(plan).one_of_many().judge().report()
 }
 
 /// All scenario files that are shipped, in order.

@@ -1,5 +1,6 @@
 //! Every Raft owes recovery: random runs catch deadlocks whatever the timers, and say so if they could not.
 
+use crate::common::report_of;
 use crate::hunt::{hunt_over, profile, shipped};
 use squall::testing::Storm;
 use squall_core::ids::{NodeId, Term};
@@ -9,7 +10,7 @@ use squall_core::replica::*;
 use squall_core::rng::{Expansion, Rate};
 use squall_core::time::{Duration, LocalTime};
 use squall_fuzzer::fuzz::{Drawn, Failure, Strategy};
-use squall_fuzzer::runner::{self, Hunt, RandomRun, Run};
+use squall_fuzzer::runner::{Hunt, RandomRun, Run};
 use squall_judges::report::{Assessment, RunVerdict};
 use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::{read, write};
@@ -148,7 +149,7 @@ fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
 
 /// The report on a plan that was written as a scenario and read again.
 fn replayed(plan: &Plan, software: SharedSoftware) -> Assessment {
-    Run::over(software, &write(plan)).expect("a scenario").judge().assess()
+    Run::over(software, &write(plan)).expect("a scenario").one_of_many().judge().assess()
 }
 
 fn assert_caught(strategy: Strategy, timers: Timers, pre_vote: bool, deadlock: Deadlock) {
@@ -325,7 +326,7 @@ fn a_pass_says_whether_liveness_was_judged() {
         let text = format!(
             r#"(format: 1, name: "x", duration: "2s", cluster: (voters: 3), clients: (count: 1), expect: [{expect}])"#
         );
-        runner::report(&read(&text).expect("a scenario").0).liveness_not_judged().is_some()
+        report_of(&read(&text).expect("a scenario").0).liveness_not_judged().is_some()
     };
     for expect in [
         "",

@@ -1,10 +1,10 @@
 //! A failed expectation shrinks to a scenario that fails for the same reason, and by about as much.
 
-use crate::common::plan;
+use crate::common::{plan, report_of};
 use squall_core::plan::{Action, End, Plan};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::Shrink;
-use squall_fuzzer::runner::{attempts_like, find, report};
+use squall_fuzzer::runner::{attempts_like, find};
 use squall_judges::report::{Cause, Report, RunVerdict};
 use squall_language::scenario::write;
 
@@ -20,7 +20,7 @@ fn shrunk(original: &Plan) -> (Plan, Report, Report) {
     let again = find(&smallest.plan);
     assert_eq!(again.failure.map(|it| it.signature), Some(failure.signature));
     assert!(smallest.plan.duration <= original.duration);
-    let (before, after) = (report(original), report(&smallest.plan));
+    let (before, after) = (report_of(original), report_of(&smallest.plan));
     (smallest.plan, before, after)
 }
 
@@ -115,12 +115,12 @@ fn a_failure_of_the_software_stays_one_that_a_correct_raft_does_not_have() {
         settle: (from: "7s"), expect: [Progress(during: Settle)]"#,
     );
     let mut seeds = (0..200).map(|seed| Plan { seed, ..stormy.clone() });
-    let original = seeds.find(|it| report(it).verdict == RunVerdict::Expectation).expect("a failing seed");
+    let original = seeds.find(|it| report_of(it).verdict == RunVerdict::Expectation).expect("a failing seed");
     let (mut plan, original, _) = shrunk(&original);
     assert!(plan.faults.len() <= 4 && plan.faults.len() < original.faults.len(), "{}", write(&plan));
     plan.cluster.raft.bug = None;
     for seed in 0..10 {
-        assert_eq!(report(&Plan { seed, ..plan.clone() }).verdict, RunVerdict::Pass, "{}", write(&plan));
+        assert_eq!(report_of(&Plan { seed, ..plan.clone() }).verdict, RunVerdict::Pass, "{}", write(&plan));
     }
 }
 

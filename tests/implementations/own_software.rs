@@ -1,7 +1,7 @@
 //! Users' own implementations: how they may differ from Squall's Raft, and which mistakes are detected.
 
 use crate::common;
-use crate::common::with_software;
+use crate::common::{report_of, with_software};
 use common::{plan, some_of};
 use squall::testing::Storm;
 use squall_core::ids::{Index, NodeId, Term, WriteId};
@@ -12,6 +12,7 @@ use squall_core::rng::{Expansion, Rate};
 use squall_core::time::LocalTime;
 use squall_core::trace::{Body, Record};
 use squall_core::world::World;
+use squall_fuzzer::runner::Run;
 use squall_judges::report::Report;
 use squall_language::adapters::SharedSoftware;
 
@@ -283,8 +284,7 @@ fn the_chain_to_a_panic_names_the_node_and_the_message() {
     let plan = plan(
         r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 2, first_leader: 1, implementation: Guest("panics")))"#,
     );
-    let broken =
-        squall_fuzzer::runner::chain_to_panic(&plan, &squall_fuzzer::runner::report(&plan)).expect("a panic");
+    let broken = squall_fuzzer::runner::chain_to_panic(&plan, &report_of(&plan)).expect("a panic");
     assert!(broken.violation.message.contains("a step of n2: no votes here"), "{broken:?}");
     let last = broken.chain.last().expect("a record").body;
     assert!(
@@ -344,7 +344,7 @@ fn an_impossible_effect_names_time_node_and_index() {
     let plan = with_breakers("");
     for (software, what) in [(&NO_FIRST_APPEND, "appends entry 2"), (&NO_FIRST_APPLY, "applies entry")] {
         let plan = with_software(&plan, software);
-        let report = squall_fuzzer::runner::Run::new(&plan).judge().assess();
+        let report = Run::new(&plan).judge().assess();
         let told =
             format!("at {} the adapter reported an impossible effect of n1: it {what}", report.simulated);
         assert!(report.panicked.as_ref().is_some_and(|why| why.starts_with(&told)), "{:?}", report.panicked);

@@ -1,10 +1,9 @@
 //! What holds of the figures and verdicts of service for any clients and timers.
 
-use crate::common::{plan, some_of};
+use crate::common::{plan, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::report;
 use squall_judges::report::{Judgement, Report};
 use std::ops::Range;
 
@@ -68,7 +67,7 @@ pub(crate) fn scenario(seed: u64, seconds: u64, expectations: &str) -> String {
 
 fn run(seed: u64, seconds: u64) -> (String, Report) {
     let text = scenario(seed, seconds, EXPECTATIONS);
-    let report = report(&plan(&text));
+    let report = report_of(&plan(&text));
     (text, report)
 }
 

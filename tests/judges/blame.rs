@@ -1,12 +1,12 @@
 //! Blame as data: which faults are named for an outage, what the simulator reports, and what runs without
 //! them prove.
 
-use crate::common::{plan, shipped};
+use crate::common::{plan, report_of, shipped};
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Hindrance, Impact, Observer, Origin, Record, Setting};
-use squall_fuzzer::runner::{self, Harm, Options, Proof, Prover};
+use squall_fuzzer::runner::{Harm, Proof, Prover, Run};
 use squall_judges::report::{Awaited, Judges, Report, Source, Suspect};
 
 /// Three voters of which n1 leads first, with this in their cluster and these faults.
@@ -42,7 +42,7 @@ fn exactly_the_faults_that_stood_in_every_way_are_blamed() {
         (calm, r#"(id: "other", at: "1s", for: "5s", do: Skew(nodes: All, back: "1s"))"#, &["cut"]),
     ] {
         for seed in 0..10 {
-            let report = runner::report(&scenario(cluster, &format!("{CUT}, {other}"), seed));
+            let report = report_of(&scenario(cluster, &format!("{CUT}, {other}"), seed));
             let mut blamed = report.outages[longest(&report)].blame.fault_names();
             blamed.sort_unstable();
             assert_eq!(blamed, wanted, "{other}, seed {seed}: {:?}", report.outages);
@@ -55,14 +55,14 @@ fn a_fault_that_adds_nothing_to_an_earlier_one_is_not_blamed() {
     let faults = format!(
         r#"{CUT}, (id: "down", at: "1s", for: "5s", do: Crash(Node(3))), (id: "late", at: "3s", for: "2s", do: Mute(Node(1)))"#
     );
-    let report = runner::report(&scenario("", &faults, 0));
+    let report = report_of(&scenario("", &faults, 0));
     assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["cut", "down"]);
 }
 
 #[test]
 fn a_follower_is_not_blamed_while_the_others_stay_with_a_deaf_leader() {
     let faults = r#"(id: "deaf", at: "2s", for: "3s", do: Deaf(Node(1))), (id: "down", at: "1s", for: "5s", do: Crash(Node(3)))"#;
-    let report = runner::report(&scenario("", faults, 0));
+    let report = report_of(&scenario("", faults, 0));
     assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["deaf"]);
 }
 
@@ -77,7 +77,7 @@ fn what_kept_a_handover_from_ending_an_outage_is_blamed() {
     ] {
         for seed in 0..10 {
             let plan = scenario("raft: (pre_vote: true, check_quorum: true)", &faults, seed);
-            let report = runner::report(&plan);
+            let report = report_of(&plan);
             assert_eq!(
                 report.outages[longest(&report)].blame.fault_names(),
                 wanted,
@@ -96,7 +96,7 @@ fn a_backlog_is_followed_to_what_built_it_up() {
         faults,
         0,
     );
-    let report = runner::report(&plan);
+    let report = report_of(&plan);
     let outage = report.client_outages.last().expect("operations fail");
     assert!(outage.to > Time::ZERO + Duration::from_secs(4), "{outage:?}");
     assert_eq!(report.phases_of(outage).last().expect("a phase").blame.fault_names(), ["flood"]);
@@ -108,7 +108,7 @@ fn a_slow_period_has_a_blame_although_there_is_no_outage() {
     let faults = r#"(id: "disk", at: "2s", do: SlowDisk(target: Node(1), flush: Constant("100ms")))"#;
     let mut plan = scenario(cluster, faults, 0);
     plan.clients.as_mut().expect("clients").timeout = Duration::from_millis(180);
-    let report = runner::report(&plan);
+    let report = report_of(&plan);
     let [period] = &report.slow_periods[..] else { panic!("{:?}", report.slow_periods) };
     assert_eq!(period.blame.awaited, Awaited::Operation(NodeId(1)));
     assert_eq!(period.blame.shares[0].channels(), [Channel::Disk(NodeId(1))]);
@@ -116,7 +116,7 @@ fn a_slow_period_has_a_blame_although_there_is_no_outage() {
 
 #[test]
 fn a_setting_is_blamed_if_no_fault_is() {
-    let report = runner::report(&shipped("outages/timers-too-short"));
+    let report = report_of(&shipped("outages/timers-too-short"));
     let blame = &report.outages[longest(&report)].blame;
     assert_eq!(
         blame.shares.iter().map(|it| &it.source).collect::<Vec<_>>(),
@@ -128,7 +128,7 @@ fn a_setting_is_blamed_if_no_fault_is() {
 fn software_that_deadlocks_is_said_to_wait() {
     let mut plan = shipped("findings/raft-rs-priority-deadlock");
     plan.cluster.implementation = squall_core::plan::Implementation::RaftRs;
-    let report = runner::report(&plan);
+    let report = report_of(&plan);
     let place = longest(&report);
     let (outage, blame) = (&report.outages[place], &report.outages[place].blame);
     assert!(blame.has_waited && blame.unhindered.saturating_mul(2) > outage.length, "{outage:?}");
@@ -147,7 +147,7 @@ impl Observer for Hindrances {
 
 fn hindrances(plan: &Plan) -> Vec<Hindrance> {
     let mut all = Hindrances::default();
-    runner::watch(plan, plan.seed, &mut all, &Options::default()).expect("no panic");
+    Run::new(plan).watch(&mut all).expect("no panic");
     all.0
 }
 
@@ -157,7 +157,7 @@ fn the_simulator_names_the_fault_behind_each_dropped_or_delayed_message() {
     let faults = r#"(at: "1s", for: "2s", do: Lose(cut: ["1>2"], rate: 0.2)), (at: "2s", for: "2s", do: Lose(cut: ["1>3"], rate: 0.2)),
         (at: "5s", for: "1s", do: Delay(cut: ["3>1"], by: Constant("60ms")))"#;
     let plan = scenario("raft: (pre_vote: true)", faults, 0);
-    let (all, report) = (hindrances(&plan), runner::report(&plan));
+    let (all, report) = (hindrances(&plan), report_of(&plan));
     let link = |from, to| Channel::Link(NodeId(from).into(), NodeId(to).into());
     let of = |fault| all.iter().filter(move |it| it.by == Origin::Fault(fault));
     assert!(of(0).all(|it| (it.channel, it.impact) == (link(1, 2), Impact::Dropped)));
@@ -181,7 +181,7 @@ impl Observer for RecordsOnly<'_> {
 fn records_alone_show_cuts_and_crashes() {
     let plan = scenario("", &format!(r#"{CUT}, (id: "down", at: "1s", for: "5s", do: Crash(Node(3)))"#), 0);
     let mut judges = Judges::new(&plan);
-    let end = runner::watch(&plan, 0, &mut RecordsOnly(&mut judges), &Options::default()).expect("no panic");
+    let end = Run::new(&plan).with_seed(0).watch(&mut RecordsOnly(&mut judges)).expect("no panic");
     let outcome = squall_judges::report::Outcome { end: end.time, ..Default::default() };
     let report = Report::new(&plan, &judges, &outcome);
     assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["cut", "down"]);
@@ -190,7 +190,7 @@ fn records_alone_show_cuts_and_crashes() {
 #[test]
 fn an_early_outage_keeps_its_blame_through_a_long_run_with_losses() {
     let run = |duration: &str| {
-        runner::report(&plan(&format!(
+        report_of(&plan(&format!(
             r#"(format: 1, name: "test", duration: "{duration}", cluster: (voters: 3, first_leader: 1, raft: (pre_vote: true)),
                 clients: (count: 2, arrival: OpenLoop(rate: 300)),
                 faults: [(id: "slow", at: "1s", for: "2s", do: Delay(links: Node(1), by: Constant("700ms"))),
@@ -205,7 +205,7 @@ fn an_early_outage_keeps_its_blame_through_a_long_run_with_losses() {
 
 /// The proof for each fault of a run, for its longest outage.
 fn proofs(plan: &Plan) -> Vec<Proof> {
-    let report = runner::report(plan);
+    let report = report_of(plan);
     let outage = &report.outages[longest(&report)];
     let (to, all): (_, Vec<_>) =
         (outage.from + outage.length, report.faults.iter().filter_map(Suspect::since).collect());
@@ -226,7 +226,7 @@ fn the_longer_runs_for_a_later_outage_give_an_earlier_one_the_same_proof() {
     let faults = r#"(at: "1s", do: Crash(Node(3))),
         (at: "2s", for: "2s", do: Crash(Node(1))), (at: "6s", for: "1s", do: Crash(Node(2)))"#;
     let plan = scenario("", faults, 0);
-    let report = runner::report(&plan);
+    let report = report_of(&plan);
     let lasting = Suspect::since(&report.faults[0]).expect("it began");
     let inquiry = |place: usize| {
         let outage = &report.outages[place];
@@ -259,7 +259,7 @@ fn two_faults_that_each_suffice_matter_only_together() {
 fn a_fault_that_only_had_another_leader_elected_could_be_chance() {
     let faults = r#"(id: "blip", at: "1s", for: "500ms", do: Crash(Node(1))), (id: "alarm", at: "3s", for: "3s", do: QuotaAlarm(Node(2)))"#;
     let hits_leader =
-        |plan: &Plan| runner::report(plan).leaderships.last().is_some_and(|it| it.leader == NodeId(2));
+        |plan: &Plan| report_of(plan).leaderships.last().is_some_and(|it| it.leader == NodeId(2));
     let all: Vec<_> = (0..12)
         .map(|seed| scenario("", faults, seed))
         .filter(hits_leader)
@@ -291,7 +291,7 @@ fn an_overload_outlasts_its_fault_only_in_an_outage_that_does() {
             clients: (count: 8, arrival: OpenLoop(rate: 400), retry_after: "100ms", sessions: true, timeout: "1s"),
             faults: [(at: "1s", for: "4s", do: Slow(target: All, factor: 5))])"#,
     );
-    let report = runner::report(&plan);
+    let report = report_of(&plan);
     let is_early =
         |from: Time, length| from > Time::ZERO && from + length < Time::ZERO + Duration::from_secs(5);
     let early: Vec<_> = report.outages.iter().filter(|it| is_early(it.from, it.length)).collect();
@@ -321,7 +321,7 @@ fn a_node_that_only_lags_after_a_crash_of_a_storm_is_not_said_to_crash_again() {
 
     let mut lags = 0;
     for seed in 0..100 {
-        let report = runner::report(&Plan { seed, ..storm.clone() });
+        let report = report_of(&Plan { seed, ..storm.clone() });
         for outage in &report.outages {
             let Some((_, rest)) = outage.why.split_once(" crashed while ") else { continue };
             let (lagging, _) = rest.split_once(" had yet to catch up").expect("a lag");

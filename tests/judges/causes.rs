@@ -1,11 +1,11 @@
 //! The reasons in a report are true: what they name took part, at the time that they say.
 
-use crate::common::plan;
+use crate::common::{plan, report_of};
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Hindrance, Impact, Observer, Origin, Outcome, Record, Setting};
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Cause, Outage, Report, Source};
 
 /// Three voters of which n1 leads first, with this in their cluster, and these faults.
@@ -57,7 +57,7 @@ impl Observer for Facts {
 
 fn facts(plan: &Plan) -> Facts {
     let mut facts = Facts::default();
-    runner::watch(plan, plan.seed, &mut facts, &Options::default()).expect("no panic");
+    Run::new(plan).watch(&mut facts).expect("no panic");
     facts
 }
 
@@ -67,7 +67,7 @@ fn the_stop_of_a_leader_that_has_left_is_not_blamed() {
         r#"(id: "leave", at: "10s", do: Remove(Node(1))), (id: "stop", at: "11s", do: Stop(Node(1)))"#;
     let mut refusals = 0;
     for seed in 0..10 {
-        let report = runner::report(&scenario("like: Consul, raft: (pre_vote: false)", faults, seed));
+        let report = report_of(&scenario("like: Consul, raft: (pre_vote: false)", faults, seed));
         let (outage, faults) = outage_from(&report, 10);
         assert_eq!(faults, ["leave"], "seed {seed}: {outage:?}");
         refusals += usize::from(outage.why.ends_with("still took n1 for the leader"));
@@ -79,7 +79,7 @@ fn the_stop_of_a_leader_that_has_left_is_not_blamed() {
 fn the_last_voter_is_said_to_be_the_last() {
     let faults = r#"(at: "2s", do: Remove(Node(2))), (at: "4s", do: Remove(Node(3))),
                     (at: "10s", for: "10s", do: Stop(Node(1)))"#;
-    let report = runner::report(&scenario("", faults, 0));
+    let report = report_of(&scenario("", faults, 0));
     let (outage, _) = outage_from(&report, 10);
     let wanted = "n1 was stopped, so too few voters were up; n1 was the only voter left; before that, ";
     assert!(outage.why.starts_with(wanted), "{outage:?}");
@@ -96,7 +96,7 @@ fn a_short_hindrance_does_not_answer_for_a_snapshot_that_never_arrives() {
         let faults = format!(r#"(id: "stop", at: "10s", for: "15s", do: Stop(Node(3))), {other}"#);
         let mut plan = scenario(cluster, &faults, 0);
         plan.duration = Duration::from_secs(100);
-        let report = runner::report(&plan);
+        let report = report_of(&plan);
         let [lag] = &report.lags[..] else { panic!("{:?}", report.lags) };
         let wanted = "n3 was stopped; n3 then stayed behind because the leader compacted entries that n3 \
                       still needed, and no snapshot had arrived by the end";
@@ -111,7 +111,7 @@ fn a_leader_that_steps_down_before_it_reads_of_a_later_term_is_not_deposed() {
     let mut close_calls = 0;
     for seed in 0..5 {
         let plan = scenario("like: Etcd, raft: (pre_vote: false)", faults, seed);
-        let (report, facts) = (runner::report(&plan), facts(&plan));
+        let (report, facts) = (report_of(&plan), facts(&plan));
         for span in &report.elections {
             let Some((leader, led)) = span.why.before else { continue };
             let then = facts.terms.iter().filter(|(at, node, _)| (*at, *node) == (span.from, Some(leader)));
@@ -133,7 +133,7 @@ fn a_term_from_long_ago_is_said_to_be_old() {
     // n3 campaigns alone, is stopped, and brings its term back when the others have long had a leader.
     let faults =
         r#"(at: "2s", for: "3s", do: Partition(isolate: Node(3))), (at: "4s", for: "6s", do: Stop(Node(3)))"#;
-    let report = runner::report(&scenario("", faults, 0));
+    let report = report_of(&scenario("", faults, 0));
     let (outage, _) = outage_from(&report, 10);
     assert!(outage.why.starts_with("n3 deposed n1: n3 was down"), "{outage:?}");
     assert!(outage.why.ends_with("; before that, n3 was cut off"), "{outage:?}");
@@ -144,7 +144,7 @@ fn a_leader_is_not_said_to_be_down_when_it_is_deposed() {
     // n1 campaigns while the others are down, and is down itself while they elect a leader.
     let faults = r#"(at: "2s", for: "6s", do: Stop(Node(3))), (at: "3s", for: "5s", do: Stop(Node(2))),
                     (at: "6s", for: "6s", do: Stop(Node(1)))"#;
-    let report = runner::report(&scenario("raft: (check_quorum: true)", faults, 0));
+    let report = report_of(&scenario("raft: (check_quorum: true)", faults, 0));
     let (outage, _) = outage_from(&report, 12);
     assert!(outage.why.starts_with("n1 deposed n2 with a term that it had reached at 5."), "{outage:?}");
     assert!(outage.why.ends_with("; before that, n2 was stopped"), "{outage:?}");
@@ -155,7 +155,7 @@ fn voters_that_are_up_again_are_not_said_to_be_down() {
     let faults = r#"(at: "5s", for: "8s", do: Stop(Node(1))), (at: "6s", for: "12s", do: Stop(Node(2))),
                     (at: "7s", for: "13s", do: Stop(Node(3))),
                     (at: "13s", for: "20s", do: Partition(isolate: Node(1)))"#;
-    let report = runner::report(&scenario("like: Nomad, raft: (pre_vote: false)", faults, 1));
+    let report = report_of(&scenario("like: Nomad, raft: (pre_vote: false)", faults, 1));
 
     let (without_leader, _) = outage_from(&report, 5);
     assert!(without_leader.why.ends_with("n2 was down too; also n1 was cut off"), "{without_leader:?}");
@@ -173,7 +173,7 @@ fn the_figures_of_a_slow_period_are_from_that_period() {
     let mut figures = 0;
     for seed in 0..10 {
         let plan = scenario(cluster, "", seed);
-        let (report, facts) = (runner::report(&plan), facts(&plan));
+        let (report, facts) = (report_of(&plan), facts(&plan));
         for period in &report.slow_periods {
             // An operation that is done in the instant of the last failure may come before it or after it.
             let done =
@@ -207,7 +207,7 @@ fn a_deaf_voter_counts_as_up() {
         let mut plan = scenario("raft: (pre_vote: true)", faults, seed);
         plan.duration = Duration::from_secs(8);
 
-        let elections = runner::report(&plan).elections;
+        let elections = report_of(&plan).elections;
         let shares = &elections[1].why.shares;
         let has = |wanted| shares.iter().any(|(cause, _)| *cause == wanted);
         assert!(has(Cause::NoConnectedQuorum) && !has(Cause::NoQuorumUp), "seed {seed}: {shares:?}");
@@ -219,7 +219,7 @@ fn a_new_voter_lags_while_all_commits_wait_for_its_snapshot() {
     let cluster = r#"like: Vault, spares: 1, raft: (snapshot_every: 5000, snapshot_transfer: "30s")"#;
     let faults = r#"(at: "20s", do: Crash(Node(3))), (at: "25s", do: AddVoter(Node(4))),"#;
     for (more, ends) in [("", true), (r#"(at: "40s", do: Crash(Node(2)))"#, false)] {
-        let report = runner::report(&scenario(cluster, &format!("{faults} {more}"), 0));
+        let report = report_of(&scenario(cluster, &format!("{faults} {more}"), 0));
         let lag = report.lags.iter().find(|lag| lag.node == NodeId(4)).expect("n4 lags");
         assert_eq!((lag.from, lag.to.is_some()), (second(25), ends), "{lag:?}");
         assert!(lag.why.as_ref().is_some_and(|why| why.contains("compacted entries that n4")), "{lag:?}");
@@ -232,7 +232,7 @@ fn clients_that_wait_at_a_node_without_a_leader_are_hindered() {
     for seed in 0..10 {
         // The run ends ten seconds after the cut.
         let plan = Plan { duration: Duration::from_secs(40), ..scenario("like: Etcd", faults, seed) };
-        let report = runner::report(&plan);
+        let report = report_of(&plan);
         let [period, ..] = &report.slow_periods[..] else { panic!("seed {seed} is not slow") };
         assert_eq!(period.blame.faults().count(), 1, "seed {seed}: {}", period.why);
     }

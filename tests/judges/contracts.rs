@@ -2,14 +2,14 @@
 //!
 //! A run with other settings than its judges know of stands in for a broken defence.
 
-use crate::common::{plan, run};
+use crate::common::{plan, report_of, run};
 use squall_core::check::Verdict;
 use squall_core::check::mistake::Value;
 use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::{Observer, Record, Stimulus};
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Judges, RunVerdict};
 
 /// A cluster with all defences, and faults that keep each of them busy.
@@ -43,8 +43,7 @@ fn guarded_with(setting: &str, instead: &str) -> Plan {
 
 /// The rules that a run breaks in the eyes of the judges of another plan, with their messages.
 fn objections(actual: &Plan, promised: &Plan) -> String {
-    let mut judges = Judges::new(promised).stopping_at_violation(true);
-    runner::judge(actual, &mut judges, &mut [], &Options::default());
+    let judges = Run::new(actual).judge_with(Judges::new(promised).stopping_at_violation(true)).judges;
 
     let mut text = String::new();
     for check in judges.verdicts() {
@@ -170,7 +169,7 @@ fn no_fault_waives_a_contract() {
             clients: (count: 1, arrival: OpenLoop(rate: 100), backoff: (jitter: Equal)),
             faults: [(at: "0s", do: LoseFlush(Node(1)))])"#
         );
-        runner::report(&plan(&text)).verdict
+        report_of(&plan(&text)).verdict
     };
     assert_eq!([verdict(false), verdict(true)], [RunVerdict::Pass, RunVerdict::Safety]);
 }
@@ -185,7 +184,7 @@ fn operations_that_waited_for_a_session_may_all_be_given_up_once_it_opens() {
             backoff: (attempts: 1, after_silence: true), breaker: (window: 1, cool_down: "1s"),
         ))"#,
     );
-    assert_eq!(runner::report(&impatient).panicked, None);
+    assert_eq!(report_of(&impatient).panicked, None);
 }
 
 #[test]
@@ -194,5 +193,5 @@ fn a_strict_run_does_not_hold_omnipaxos_to_the_steps_of_raft() {
         r#"(format: 1, name: "healthy", duration: "3s", strict: (steps: true, defences: true),
         cluster: (voters: 3, implementation: OmniPaxos), clients: (count: 1, arrival: OpenLoop(rate: 50)))"#,
     );
-    assert_eq!(runner::report(&healthy).verdict, RunVerdict::Pass);
+    assert_eq!(report_of(&healthy).verdict, RunVerdict::Pass);
 }

@@ -1,16 +1,15 @@
 //! An outage of all clients means that nobody was served.
 
 use super::twin;
-use crate::common::{plan, some_of};
+use crate::common::{plan, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::report;
 use squall_judges::report::Report;
 
 /// A run in which the group `near` asks the leader, and `far` only a follower.
 fn run(seed: u64, rate: u32, fault: &str) -> Report {
-    report(&plan(&format!(
+    report_of(&plan(&format!(
         r#"(format: 1, name: "groups", duration: "40s", seed: {seed},
             cluster: (like: Etcd, voters: 3, first_leader: 1),
             clients: (count: 2, arrival: OpenLoop(rate: {rate}), timeout: "2s", groups: [
@@ -37,7 +36,7 @@ fn the_pauses_of_a_group_that_is_served_are_no_downtime_at_any_rate() {
 #[test]
 fn a_group_that_hardly_asks_hides_no_outage_of_the_others() {
     for seed in some_of(0..100) {
-        let report = report(&plan(&format!(
+        let report = report_of(&plan(&format!(
             r#"(format: 1, name: "groups", duration: "12s", seed: {seed}, cluster: (voters: 3),
                 clients: (count: 20, arrival: OpenLoop(rate: 10), groups: [(name: "monitor", count: 1)]),
                 faults: [(at: "3s", for: "5s", do: Crash(All))])"#

@@ -1,13 +1,13 @@
 //! Each fault and each defence is reported when it acts, and called idle when it does not.
 
-use crate::common::{plan, some_of};
+use crate::common::{plan, report_of, some_of};
 use crate::hunt::{profile, shipped};
 use squall_core::plan::{Action, Plan};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Body, FaultSource, Record};
 use squall_core::world::World;
 use squall_fuzzer::fuzz::{Strategy, draw};
-use squall_fuzzer::runner::{Hunt, report};
+use squall_fuzzer::runner::Hunt;
 use squall_judges::report::Effect;
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ fn scenario(cluster: &str, clients: Option<&str>, faults: &str) -> String {
 }
 
 fn effect(plan: &Plan, name: &str) -> Effect {
-    let effects = report(plan).effects;
+    let effects = report_of(plan).effects;
     effects
         .iter()
         .find(|effect| effect.name == name)
@@ -194,7 +194,7 @@ fn each_corrupted_message_is_counted_as_rejected_and_for_its_own_fault() {
     let faults = r#"(id: "busy", at: "1s", for: "1s", do: Corrupt(cut: ["1-2"], rate: 0.1, kind: Garbage)),
         (id: "unused", at: "1s", for: "1s", do: Corrupt(cut: ["2-3"], rate: 0.1, kind: Garbage))"#;
     let plan = plan(&scenario("", Some(""), faults));
-    let corrupted = report(&plan).counters.frame_faults.corrupted;
+    let corrupted = report_of(&plan).counters.frame_faults.corrupted;
 
     assert_eq!(effect(&plan, "busy").text, format!("{corrupted} messages corrupted"));
     assert_eq!(
@@ -242,7 +242,7 @@ fn a_random_run_is_the_same_without_a_fault_that_is_called_idle() {
         let mut plan = draw(&profile, seed);
         // The random core for which a run settles depends on the faults that have hit its nodes.
         plan.settle = None;
-        let report = report(&plan);
+        let report = report_of(&plan);
 
         let mut idle = Vec::new();
         for fault in report.faults.iter().filter(|fault| fault.from_ns.is_some()) {

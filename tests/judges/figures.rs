@@ -1,13 +1,12 @@
 //! The report and the expectations give one figure for one thing, and groups of clients have their own.
 
-use crate::common::plan;
+use crate::common::{plan, report_of};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::report;
 use squall_judges::report::format::rounded_alike;
 use squall_judges::report::{GroupService, Report};
 
 fn run(rest: &str, seed: u64) -> Report {
-    report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))
+    report_of(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))
 }
 
 fn assert_says(report: &Report, place: usize, text: &str) {

@@ -7,7 +7,7 @@ use squall::internal::gallery::{Breaks, Exhibit, Found, GALLERY};
 use squall_core::check::Verdict;
 use squall_core::plan::Expectation;
 use squall_core::replica::Bug;
-use squall_fuzzer::runner::{Options, judge};
+use squall_fuzzer::runner::{JudgedRun, Run};
 use squall_judges::report::{Judges, Outcome, Report};
 use std::fs;
 
@@ -56,8 +56,8 @@ fn the_checkers_do_not_see_which_bug_was_planted() {
         let mut tame = plan.clone();
         tame.cluster.raft.bug = None;
         tame.allows_data_loss = true;
-        let (mut knowing, mut blind) = (Judges::new(&plan), Judges::new(&tame));
-        let outcome = judge(&plan, &mut knowing, &mut [&mut blind], &Options::default());
+        let mut blind = Judges::new(&tame);
+        let JudgedRun { judges: knowing, outcome, .. } = Run::new(&plan).observed_by(&mut blind).judge();
         let verdicts =
             |report: Report| report.checks.into_iter().map(|check| check.verdict).collect::<Vec<Verdict>>();
         let (knowing, blind) = (

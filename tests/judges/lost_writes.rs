@@ -1,12 +1,12 @@
 //! The number of lost acknowledged writes, compared with counts that use neither logs nor hashes.
 
-use crate::common::{plan, records, shipped, some_of};
+use crate::common::{plan, records, report_of, shipped, some_of};
 use squall_core::ids::{NodeId, OperationId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Outcome, Record};
 use squall_core::view::View;
-use squall_fuzzer::runner::{Options, report, watch};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{RunVerdict, WriteAudit};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,7 +52,7 @@ fn executed(records: &[Record], node: NodeId) -> BTreeSet<OperationId> {
 }
 
 fn lost(plan: &Plan) -> u64 {
-    report(plan).lost_writes.map_or(0, |lost| lost.count)
+    report_of(plan).lost_writes.map_or(0, |lost| lost.count)
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn a_cluster_that_forgets_everything_loses_every_earlier_write() {
     ];
     for (cluster, clients, faults) in cases {
         let plan = scenario(cluster, clients, faults, 0);
-        let (records, report) = (records(&plan, 0), report(&plan));
+        let (records, report) = (records(&plan, 0), report_of(&plan));
         let before: Vec<_> = acknowledged(&records).filter(|(_, time)| *time < at(2_400)).collect();
         let lost = report.lost_writes.unwrap_or_else(|| panic!("{faults}: nothing is lost"));
         assert_eq!(lost.count, before.len() as u64, "{cluster} {clients} {faults}");
@@ -94,7 +94,7 @@ fn lost_writes_are_those_that_the_last_leader_has_not_executed() {
         for (seed, cluster) in (0..6).zip(["", "raft: (snapshot_every: 3000)"].into_iter().cycle()) {
             let sessions = if seed % 3 == 0 { "" } else { ", sessions: true" };
             let plan = scenario(cluster, &format!(r#"{PLAIN}, retry_after: "5ms"{sessions}"#), faults, seed);
-            let (records, report) = (records(&plan, seed), report(&plan));
+            let (records, report) = (records(&plan, seed), report_of(&plan));
             let kept = executed(&records, report.leaderships.last().expect("a leader").leader);
             let missing =
                 acknowledged(&records).filter(|(operation, _)| !kept.contains(operation)).count() as u64;
@@ -113,7 +113,7 @@ fn writes_after_other_entries_are_not_lost() {
     let mut hybrids = 0;
     for seed in 0..8 {
         let plan = scenario("", &format!(r#"{PLAIN}, retry_after: "300ms""#), faults, seed);
-        let (records, report) = (records(&plan, seed), report(&plan));
+        let (records, report) = (records(&plan, seed), report_of(&plan));
         let kept = executed(&records, report.leaderships.last().expect("a leader").leader);
         let missing: Vec<_> = acknowledged(&records).filter(|(it, _)| !kept.contains(it)).collect();
         assert_eq!(report.lost_writes.map(|lost| lost.count), Some(missing.len() as u64), "seed {seed}");
@@ -166,13 +166,13 @@ fn the_audit_finds_nothing_at_any_point_of_a_sound_random_run() {
     let profile = crate::hunt::shipped("default");
     for seed in some_of(0..60) {
         let plan = squall_fuzzer::fuzz::draw(&profile, seed);
-        let mut report = report(&plan);
+        let mut report = report_of(&plan);
         if !report.waivers.is_empty() {
             continue;
         }
         for _ in 0..3 {
             let mut audit = WriteAudit::new(&plan, report.counters.records);
-            watch(&plan, plan.seed, &mut audit, &Options::default()).expect("no panic");
+            Run::new(&plan).watch(&mut audit).expect("no panic");
             assert_eq!(
                 audit.lost(&View::new(&plan)),
                 None,

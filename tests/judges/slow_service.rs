@@ -1,11 +1,10 @@
 //! What holds of the mean wait and the time with service for drawn clusters and clients.
 
-use crate::common::{plan, records, some_of};
+use crate::common::{plan, records, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
 use squall_core::trace::Body;
-use squall_fuzzer::runner::report;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -99,7 +98,7 @@ fn scaling_all_times_scales_the_mean_wait() {
     for seed in seeds() {
         let scale = 2 + seed % 9;
         let [usual, scaled] = [1, scale].map(|scale| {
-            let report = report(&plan(&Drawn { scale, ..Drawn::new(seed) }.text("")));
+            let report = report_of(&plan(&Drawn { scale, ..Drawn::new(seed) }.text("")));
             report.clients.mean_wait.expect("operations").as_secs_f64() / scale as f64
         });
         assert!((scaled / usual - 1.0).abs() < 0.01, "seed {seed}: {usual} and {scaled}");
@@ -112,7 +111,7 @@ fn a_healthy_cluster_has_service_however_far_apart_its_nodes_are() {
         let drawn = Drawn::new(seed);
         let text = Drawn { fault: None, link: drawn.link * (1 + seed % 12), ..drawn }
             .text("Availability(at_least: 0.99)");
-        let report = report(&plan(&text));
+        let report = report_of(&plan(&text));
         assert!(!report.failed(), "{text}\n{:?}", report.expectations);
     }
 }
@@ -140,7 +139,7 @@ fn a_backlog_in_which_a_quarter_misses_the_deadline_is_not_available() {
         }
         if late * 4 >= begun.len() {
             backlogs += 1;
-            assert!(report(&plan(&text)).failed(), "{text}");
+            assert!(report_of(&plan(&text)).failed(), "{text}");
         }
     }
     println!("{backlogs} backlogs");

@@ -1,6 +1,6 @@
 //! The view of the nodes, which has only records, against their true state.
 
-use crate::common::{plan, some_of};
+use crate::common::{plan, report_of, some_of};
 use crate::hunt::shipped;
 use squall_core::host::{NodeView, Power};
 use squall_core::plan::Plan;
@@ -8,7 +8,7 @@ use squall_core::time::Time;
 use squall_core::view::{Node, View};
 use squall_core::world::World;
 use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner::{idle_candidate, report};
+use squall_fuzzer::runner::idle_candidate;
 
 /// The moments of a run at which all nodes are compared.
 const LOOKS: u64 = 40;
@@ -117,7 +117,7 @@ fn a_learner_whose_promotion_was_lost_need_not_campaign() {
     );
     compare_throughout(&plan);
 
-    let report = report(&plan);
+    let report = report_of(&plan);
     assert_eq!(idle_candidate(&plan, &report), None);
     assert_eq!(report.orders[0].leader_down_at, Some(Time::from_nanos(1_050_000_000)));
 }

@@ -1,7 +1,7 @@
 //! "The software waited" accuses the software of a bug. It is said of planted bugs, and never of Squall's own
 //! Raft: there the setting that explains the wait is named.
 
-use crate::common::{path, plan, scenarios, shipped, some_of};
+use crate::common::{path, plan, report_of, scenarios, shipped, some_of};
 use crate::hunt;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::Setting;
@@ -22,7 +22,7 @@ fn reasons(report: &Report) -> Vec<(&str, &Blame)> {
 
 /// The reasons that accuse the software in a run. Text and data have to agree on them.
 fn accusations(plan: &Plan) -> Vec<String> {
-    let report = runner::report(plan);
+    let report = report_of(plan);
     let mut all = Vec::new();
     for (why, blame) in reasons(&report) {
         assert_eq!(why.contains(ACCUSATION), blame.has_waited, "{}, seed {}: {why}", plan.name, plan.seed);
@@ -91,7 +91,7 @@ fn scenario(fields: &str) -> Plan {
 /// The reason for the longest outage of a run, and the sorted names of the faults and settings that are
 /// blamed.
 fn longest_outage(plan: &Plan) -> (String, Vec<String>) {
-    let report = runner::report(plan);
+    let report = report_of(plan);
     let outage = report.outages.iter().max_by_key(|outage| outage.length).expect("an outage");
     let blame = &outage.blame;
     assert!(!blame.has_waited, "{}", outage.why);
@@ -155,7 +155,7 @@ fn a_priority_is_blamed_if_its_node_can_not_win_itself() {
 
 #[test]
 fn distance_is_blamed_with_the_fault_that_took_the_near_voter() {
-    let report = runner::report(&scenario(
+    let report = report_of(&scenario(
         r#"cluster: (voters: 3, first_leader: 1, raft: (election_timeout: ("150ms", "900ms"), pre_vote: true),
             disk: (flush: Constant("10ms"))),
         network: (
@@ -175,7 +175,7 @@ fn distance_is_blamed_with_the_fault_that_took_the_near_voter() {
 
 #[test]
 fn a_leader_that_is_set_to_give_snapshots_up_is_not_accused() {
-    let report = runner::report(&scenario(
+    let report = report_of(&scenario(
         r#"cluster: (voters: 3, first_leader: 1,
             raft: (snapshot_every: 2000, snapshot_transfer: "1s", snapshot_timeout: "500ms")),
         clients: (count: 2, arrival: OpenLoop(rate: 30)),
@@ -192,7 +192,7 @@ fn compaction_and_timers_that_are_too_alike_are_blamed() {
         ("incidents/snapshot-loop", Setting::Compaction),
         ("incidents/equal-election-timeouts", Setting::TimeoutRange),
     ] {
-        let report = runner::report(&shipped(name));
+        let report = report_of(&shipped(name));
         let all = reasons(&report);
         let mut shares = all.iter().flat_map(|(_, blame)| &blame.shares);
         assert!(shares.any(|share| share.source == Source::Setting(setting)), "{name}: {all:?}");

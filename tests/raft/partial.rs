@@ -9,8 +9,8 @@ use squall_core::plan::{Implementation, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_fuzzer::runner::{Options, judge};
-use squall_judges::report::{Judgement, Judges, Report};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::Judgement;
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 
@@ -170,12 +170,10 @@ fn seeds(implementation: Implementation, column: u64) -> std::ops::Range<u64> {
 }
 
 fn run_as_expected(plan: &Plan, seed: u64, seen: &mut Seen) {
-    let plan = Plan { seed, ..plan.clone() };
-    let mut judges = Judges::new(&plan);
-    let outcome = judge(&plan, &mut judges, &mut [seen], &Options::default());
-    assert_eq!(outcome.panicked, None);
+    let run = Run::new(plan).with_seed(seed).observed_by(seen).judge();
+    assert_eq!(run.outcome.panicked, None);
 
-    let expectations = Report::new(&plan, &judges, &outcome).expectations;
+    let expectations = run.assess().expectations;
     assert!(!expectations.is_empty(), "{} expects nothing", plan.name);
     assert!(expectations.iter().all(|it| it.verdict == Judgement::Held), "{}, seed {seed}", plan.name);
 }

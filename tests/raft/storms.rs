@@ -1,6 +1,6 @@
 //! In random storms correct Raft never breaks a rule, and Raft with a planted bug always does.
 
-use crate::common::some_of;
+use crate::common::{report_of, some_of};
 use crate::hunt::report;
 use squall_core::check::{Property, Verdict};
 use squall_core::ids::NodeId;
@@ -93,7 +93,7 @@ fn answers_before_the_flush_are_always_noticed() {
     for seed in some_of(0..25) {
         let mut plan = storm(5, seed);
         plan.cluster.raft.bug = Some(Bug::AckBeforeFlush);
-        let report = squall_fuzzer::runner::report(&plan);
+        let report = report_of(&plan);
         assert_eq!(report.verdict, RunVerdict::Safety, "seed {seed}");
         assert!(report.evidence.is_some_and(|evidence| evidence.chain.len() > 1), "seed {seed}");
     }
@@ -109,7 +109,7 @@ fn eager_votes_are_safe() {
     for seed in some_of(0..150) {
         let mut plan = squall_fuzzer::fuzz::draw(&profile, seed);
         plan.cluster.raft.eager_votes = true;
-        let report = squall_fuzzer::runner::report(&plan);
+        let report = report_of(&plan);
         assert!(
             !matches!(report.verdict, RunVerdict::Safety | RunVerdict::Panicked),
             "seed {seed}: {:?} {:?}",

@@ -7,7 +7,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Integrity, Plan};
 use squall_core::trace::{Body, FORWARDED_REPLY, Record};
 use squall_fuzzer::fuzz::Resolver;
-use squall_fuzzer::runner::{Options, watch};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::RunVerdict;
 
 /// A cluster under load, with this integrity and these faults.
@@ -186,7 +186,7 @@ fn a_run_written_down_as_a_script_is_the_same_run() {
     let stormy = plan(storms);
     for seed in 0..20 {
         let mut resolver = Resolver::default();
-        let end = watch(&stormy, seed, &mut resolver, &Options::default()).expect("no panic");
+        let end = Run::new(&stormy).with_seed(seed).watch(&mut resolver).expect("no panic");
         let script = resolver.script(&stormy, seed);
         let text = squall_language::scenario::write(&script);
         let (read, _) = squall_language::scenario::read(&text).expect("a script is a scenario");

@@ -6,7 +6,7 @@ use squall_core::ids::{Address, NodeId};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Loss, Outcome, Record};
-use squall_fuzzer::runner::{Options, Progress, watch};
+use squall_fuzzer::runner::Run;
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -190,16 +190,18 @@ fn a_livelock_ends_once_and_for_all() {
     let plan = plan(text);
     let end = common::run(&plan, 1, &mut ());
     assert!(end.livelock);
-    let options = Options { progress: Some(Progress::of_run("test")), ..Options::default() };
-    assert_eq!(watch(&plan, 1, &mut (), &options), Ok(end), "progress changes nothing");
+    assert_eq!(
+        Run::new(&plan).with_seed(1).with_progress(&|| ()).watch(&mut ()),
+        Ok(end),
+        "progress changes nothing"
+    );
 }
 
 #[test]
 fn progress_changes_nothing() {
     let plan = loaded("", r#"(at: "1s", for: "300ms", do: Crash(Leader))"#);
     let end = common::run(&plan, 1, &mut ());
-    let options = Options { progress: Some(Progress::of_run("test")), ..Options::default() };
-    assert_eq!(watch(&plan, 1, &mut (), &options), Ok(end));
+    assert_eq!(Run::new(&plan).with_seed(1).with_progress(&|| ()).watch(&mut ()), Ok(end));
 }
 
 /// Frames that were sent are delivered, or lost with a record, or still under way: none vanishes.

@@ -326,6 +326,14 @@ fn a_module_of_the_fuzzer_imports_only_those_before_it() {
 }
 
 #[test]
+fn the_imports_of_runs_and_hunts_run_one_way() {
+    for group in ["run", "hunt"] {
+        let folder = path("crates/fuzzer/src").join(group);
+        assert_eq!(in_circles(&folder, &format!("crate::{group}::")), [""; 0], "in {group}");
+    }
+}
+
+#[test]
 fn the_map_lists_the_modules_of_the_fuzzer_in_that_order() {
     let below_fuzzer = MAP.split("\ncrates/fuzzer ").nth(1).expect("the fuzzer").lines().skip(1);
     let lines = below_fuzzer.map_while(|line| line.strip_prefix("  ")?.split("  ").next());

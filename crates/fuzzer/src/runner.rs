@@ -10,17 +10,21 @@ pub use crate::explain::violation_chain::{
     BrokenRule, BrokenRules, Decisive, broken_rules, chain_to_panic, decisive_record,
 };
 pub use crate::explain::without_obstacle::{Tried, remedy, without_cause};
-pub use crate::hunt::hunter::{Hunt, Hunter, RandomRun};
+pub use crate::hunt::hunter::Hunter;
+pub use crate::hunt::random_run::RandomRun;
+pub use crate::hunt::settings::Hunt;
 pub use crate::hunt::unjudged::Unjudged;
 pub use crate::run::abandon::abandoning_when;
 pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use crate::run::findings::{Finding, attempt, fails, find, statable};
 pub use crate::run::impossible_effects::on_impossible_effect;
-pub use crate::run::judged::{JudgedRun, Run, report};
+pub use crate::run::judged::JudgedRun;
+pub use crate::run::look::{Look, look};
 pub use crate::run::message_kinds::{kind_name, kind_names};
-pub use crate::run::one::{Look, Options, evidence, excerpt, judge, look, simulate, watch};
+pub use crate::run::one::Run;
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;
+#[cfg(feature = "progress")]
 pub use crate::run::progress::Progress;
 pub use crate::run::repeat::{is_repeated, repeat};
 pub use crate::run::shrink_attempts::attempts_like;

@@ -18,11 +18,13 @@
 //! again.
 
 use crate::draw::features::Drawn;
-use crate::hunt::hunter::{Hunt, Hunter, RandomRun};
+use crate::hunt::hunter::Hunter;
+use crate::hunt::random_run::RandomRun;
+use crate::hunt::settings::Hunt;
 use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
-use crate::run::judged::{JudgedRun, Run};
-use crate::run::one::Options;
+use crate::run::judged::JudgedRun;
+use crate::run::one::Run;
 use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_files};
 use crate::shrink::search::{Shrink, Shrunk};
 use crate::shrink::signature::{Failure, slug_of};
@@ -298,12 +300,12 @@ impl Storm {
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
     fn repeat(&self, report: Assessment, plan: &Plan, number: u64, seed: u64) -> Assessment {
         if Failure::of(&report).is_some() {
-            return repeat::repeat(report, plan, (true, false), &Options::default);
+            return repeat::repeat(report, (true, false), &|| Run::new(plan));
         }
 
         let is_repeated = match self.strategy {
             Strategy::Blind => {
-                repeat::is_repeated(number, seed) && !repeat::is_deterministic(plan, &Options::default())
+                repeat::is_repeated(number, seed) && !repeat::is_deterministic(&Run::new(plan))
             }
             _ => number == 0 || seed.is_multiple_of(LEARNED_REPEATED),
         };
@@ -392,7 +394,7 @@ fn warn(line: &str) {
 /// Makes a run and assesses it. If it fails, or `is_repeated`, a second run has to be the same.
 fn checked_run(plan: &Plan, is_repeated: bool) -> (JudgedRun<'_>, Assessment) {
     let run = Run::new(plan).judge();
-    let assessed = repeat::repeat(run.assess(), plan, (is_repeated, false), &Options::default);
+    let assessed = repeat::repeat(run.assess(), (is_repeated, false), &|| Run::new(plan));
     (run, assessed)
 }
 

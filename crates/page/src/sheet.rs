@@ -15,7 +15,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{self, Likelihood, Options};
+use squall_fuzzer::runner::{self, Likelihood, Run};
 use squall_judges::report::{Judgement, Lag, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
@@ -243,7 +243,7 @@ impl Sheet {
 
             let until = Some(Time::ZERO + plan.duration.min(report.simulated + Duration::from_nanos(1)));
             // Where the world panics, the records up to there are what counts.
-            let _ = runner::watch(plan, plan.seed, &mut excerpt, &Options { until, ..Options::default() });
+            let _ = Run::new(plan).until(until).watch(&mut excerpt);
             excerpt.finish()
         } else {
             (recorder, Extent::whole(end))

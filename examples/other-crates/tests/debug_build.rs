@@ -21,7 +21,7 @@ fn it_makes_the_runs_of_a_release() {
     for name in SCENARIOS {
         let file = format!("scenarios/{name}.ron");
         let (plan, _) = squall::scenario::read(&read(&file)).expect("a scenario");
-        let line = format!("{}  {file}", squall::runner::report(&plan).digest);
+        let line = format!("{}  {file}", squall::Run::new(&plan).judge().report().digest);
         assert!(released.lines().any(|released| released == line), "not a golden digest: {line}");
     }
 }

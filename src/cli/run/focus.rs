@@ -4,7 +4,7 @@ use crate::cli::Failure;
 use squall_core::ids::{Address, ClientId, NodeId, RecordId};
 use squall_core::plan::Plan;
 use squall_core::trace::{Causes, Condition, Focus, Story};
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::{self, Run};
 use squall_language::scenario::nearest;
 use std::num::NonZeroU64;
 
@@ -47,7 +47,7 @@ fn story(text: &str, plan: &Plan) -> Result<Story, String> {
         number.parse().map_err(|_| format!("`{text}` is not the number of a record, such as 120"))?;
     let mut causes = Causes::of(RecordId(number));
     // After a panic the records up to it count.
-    let _ = runner::watch(plan, plan.seed, &mut causes, &Options::default());
+    let _ = Run::new(plan).watch(&mut causes);
     causes.story().ok_or_else(|| format!("this run has fewer than {number} records"))
 }
 

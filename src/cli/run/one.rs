@@ -17,7 +17,7 @@ use crate::system::files::trace::{Format, NoTrace, TraceFile};
 use crate::system::stopwatch::timed;
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
-use squall_fuzzer::runner::{Options, Progress, Run};
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Coverage, Host, Report, Timeline, with_other};
 use std::path::Path;
 
@@ -50,15 +50,15 @@ pub(super) fn run(
 
     // A progress bar would garble printed records.
     let progress = (!arguments.quiet && !prints).then(|| Progress::of_run(&plan.name));
-    let options = Options { progress, ..again.options() };
-    let run = Run::new(plan)
-        .with_options(&options)
+    let step = || progress.iter().for_each(Progress::step);
+    let run = if progress.is_some() { again.run().with_progress(&step) } else { again.run() };
+    let run = run
         .maybe_observed_by(trace.as_mut())
         .maybe_observed_by(history.as_mut())
         .maybe_observed_by(recorder.as_mut())
         .maybe_observed_by(printer.as_mut());
     let (run, wall_ns) = timed(|| checked.judge(run));
-    drop(options.progress);
+    drop(progress);
 
     let warn = |text: &str| output.diagnose(&text);
     let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, &warn));
@@ -81,7 +81,7 @@ pub(super) fn run(
     };
 
     if let Some(mut trace) = trace {
-        trace.write_excerpt(plan, &judges, &report, focus, options.until, &warn);
+        trace.write_excerpt(plan, &judges, &report, focus, again.end(), &warn);
         troubles.extend(trace.end().err());
     }
     troubles.extend(history.and_then(|history| history.end().err()));

@@ -5,8 +5,8 @@ use super::read::{Document, StoredRun};
 use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, RECOVERY};
 use crate::experiment::{FEWEST, Metric, Recovery, Ruling, Trial, Values};
 use serde_json::{Value, json};
-use squall_core::plan::Plan;
 use squall_core::rng::{Stream, below};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::RunVerdict;
 
 const MS: u64 = 1_000_000;
@@ -195,7 +195,7 @@ fn real_runs(fields: &str) -> Vec<Trial> {
         r#"(format: 1, name: "x", duration: "4s", clients: (count: 2, arrival: OpenLoop(rate: 20.0)), {fields})"#
     );
     let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-    let trial = |seed| Trial::of(&squall_fuzzer::runner::report(&Plan { seed, ..plan.clone() }));
+    let trial = |seed| Trial::of(&Run::new(&plan).with_seed(seed).one_of_many().judge().report());
     (0..1_000).map(trial).collect()
 }
 

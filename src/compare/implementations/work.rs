@@ -5,7 +5,7 @@ use crate::experiment::ranking::{Combination, Setup, rank_pair};
 use crate::experiment::{self, Runner, Trial, Trials, Yardstick};
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
-use squall_fuzzer::runner::{self, Progress};
+use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::{arguments_for, program_for, shell_word};
 use squall_language::adapters;
 use std::ops::Range;
@@ -89,7 +89,8 @@ impl<'a> Work<'a> {
         let work = |piece: u64| {
             let Pairing { plan, lacking, .. } = &self.pairings[place(piece)];
             let seed = self.first_seed(plan) + piece / each % self.seeds();
-            lacking.is_empty().then(|| Trial::of(&runner::report(&Plan { seed, ..plan.clone() })))
+            let run = Run::new(plan).with_seed(seed).one_of_many();
+            lacking.is_empty().then(|| Trial::of(&run.judge().report()))
         };
 
         let mut trials = vec![Trials::default(); self.pairings.len()];

@@ -147,7 +147,7 @@ mod tests {
     use crate::experiment::Runner;
     use crate::explain::remedy::Rollout;
     use squall_core::time::Duration;
-    use squall_fuzzer::runner::report;
+    use squall_fuzzer::runner::Run;
 
     fn plan(raft: &str, faults: &str) -> Plan {
         let text = format!(
@@ -160,7 +160,7 @@ mod tests {
     #[test]
     fn a_proof_ends_without_a_result_if_its_runs_cost_more_than_the_explained_one_suggests() {
         let plan = plan("", r#"(at: "400ms", do: Crash(All))"#);
-        let report = report(&plan);
+        let report = Run::new(&plan).one_of_many().judge().report();
         let periods = periods::all(&report);
         let stories = stories::all(&plan, &periods);
         let is_proved = |budget: &Budget| {
@@ -194,7 +194,7 @@ mod tests {
     fn elections_are_repeated_as_far_as_the_runs_go_and_the_longest_first() {
         let crashes = r#"(at: "2s", for: "100ms", do: Crash(Leader)), (at: "2400ms", do: Crash(All))"#;
         let plan = plan("", crashes);
-        let report = report(&plan);
+        let report = Run::new(&plan).one_of_many().judge().report();
         let tried = |runs: u64| -> Vec<bool> {
             spans::explained(&plan, &report, None, runs).iter().map(|span| span.tried.is_some()).collect()
         };
@@ -204,7 +204,7 @@ mod tests {
 
     #[test]
     fn snapshots_cost_by_the_size_of_the_store() {
-        let cost = |plan: &Plan| Budget::for_run(plan, &report(plan)).run;
+        let cost = |plan: &Plan| Budget::for_run(plan, &Run::new(plan).one_of_many().judge().report()).run;
         let mut plan = plan("snapshot_every: 1", "");
         let large = cost(&plan);
         plan.clients.as_mut().unwrap().keys = 1;

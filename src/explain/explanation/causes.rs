@@ -8,7 +8,7 @@ use serde_json::json;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_fuzzer::runner;
+use squall_fuzzer::runner::{self, Run};
 use squall_judges::report::Cause;
 use squall_judges::report::format::{count, counted, short};
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ impl Causes {
         let runs = seeds.end - seeds.start;
         let work = |number: u64| {
             let plan = plan_of(seeds.start + number);
-            explained(&plan, &runner::report(&plan), None, u64::MAX)
+            explained(&plan, &Run::new(&plan).one_of_many().judge().report(), None, u64::MAX)
         };
 
         let mut tallies: BTreeMap<Cause, Tally> = BTreeMap::new();

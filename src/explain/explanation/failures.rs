@@ -196,7 +196,7 @@ mod tests {
     use super::*;
     use squall_core::plan::{Moment, Span};
     use squall_core::rng::{Rate, Stream, below};
-    use squall_fuzzer::runner::report;
+    use squall_fuzzer::runner::Run;
 
     /// Three crashes of the leader, and strict expectations about one drawn period.
     fn drawn(seed: u64) -> (Plan, Time, Time) {
@@ -247,7 +247,7 @@ mod tests {
         let mut blamed = 0;
         for seed in 0..100 {
             let (plan, from, to) = drawn(seed);
-            let report = report(&plan);
+            let report = Run::new(&plan).one_of_many().judge().report();
             let periods = periods::all(&report);
             for failed in all(&plan, &report, &periods) {
                 let What::Expectation(expected) = failed.what else { continue };

@@ -8,7 +8,7 @@ use crate::explain::remedy::propose::overload::suggests_retry_storm;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::{self, Harm, Progress, Proof, Proven, Prover, Tried};
+use squall_fuzzer::runner::{self, Harm, Progress, Proof, Proven, Prover, Run, Tried};
 use squall_judges::report::{Report, Suspect};
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
@@ -243,7 +243,7 @@ impl<'a> Inquiry<'a> {
         clients.retry_after = None;
         clients.backoff.attempts = Some(NonZeroU32::MIN);
         share.budget.spend(share.cost(1, end_of_run));
-        let rerun = runner::report(&without_retries);
+        let rerun = Run::new(&without_retries).one_of_many().judge().report();
 
         // Only trouble that is at least as bad counts: service may well be slow while a queue drains.
         let mut remains = Duration::ZERO;

@@ -11,7 +11,7 @@ use squall_core::trace::{
     ActionKind, Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, Observer, Operation, Record, digest,
 };
 use squall_core::view::View;
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::{self, Run};
 
 /// The last record that is looked at.
 #[derive(Clone, Copy)]
@@ -120,7 +120,7 @@ impl<'p> Cluster<'p> {
             until,
             is_done: false,
         };
-        let _ = runner::watch(plan, plan.seed, &mut cluster, &Options::default());
+        let _ = Run::new(plan).watch(&mut cluster);
 
         for (node, state) in cluster.nodes.iter_mut().zip(&cluster.view.nodes) {
             node.state = state.clone();

@@ -12,7 +12,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::{Content, Members, Role, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, MembersPart, Observer, Record, digest};
-use squall_fuzzer::runner::{self, Options, kind_name};
+use squall_fuzzer::runner::{Run, kind_name};
 use std::cmp::Reverse;
 use std::mem::{Discriminant, discriminant};
 
@@ -116,7 +116,7 @@ impl Selection {
             read: 0,
             is_done: false,
         };
-        let _ = runner::watch(plan, plan.seed, &mut reader, &Options::default());
+        let _ = Run::new(plan).watch(&mut reader);
         reader.close_step();
 
         let has_stopped_early = reader.has_read_enough();

@@ -13,7 +13,7 @@ use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
-use squall_fuzzer::runner;
+use squall_fuzzer::runner::{self, Run};
 use squall_judges::report::format::counted;
 use squall_judges::report::{Host, Report, option_for, program_for, shell_word};
 use squall_language::{adapters, scenario};
@@ -83,7 +83,8 @@ impl<'a> Findings<'a> {
 
         let first = campaign.groups.values().next().and_then(|group| self.plans.get_key_value(&group.seed));
         let report = first.and_then(|(_, plan)| {
-            self.first_report.clone().or_else(|| unless_interrupted(|| runner::report(plan)))
+            let run_again = || unless_interrupted(|| Run::new(plan).one_of_many().judge().report());
+            self.first_report.clone().or_else(run_again)
         });
 
         // Whoever asks for coverage wants its tables.

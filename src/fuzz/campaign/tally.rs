@@ -10,7 +10,7 @@ use crate::experiment::verdict::Total;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
-use squall_fuzzer::runner::{Hunt, Unjudged};
+use squall_fuzzer::runner::{Hunt, Run, Unjudged};
 use squall_judges::report::{
     Interruption, Outcome, Point, Report, RunVerdict, option_for, program_for, with_other,
 };
@@ -69,7 +69,7 @@ pub struct Regression {
 impl Regression {
     /// Runs the plan of this file.
     pub(crate) fn run(file: String, plan: &Plan) -> Self {
-        let mut report = squall_fuzzer::runner::report(plan);
+        let mut report = Run::new(plan).one_of_many().judge().report();
         report.file = Some(file.clone());
         Self::of(file, plan, &report)
     }

@@ -5,6 +5,7 @@
 
 use squall_core::plan::Plan;
 use squall_core::time::Time;
+use squall_fuzzer::runner::Run;
 use squall_judges::report::Outage;
 use squall_language::scenario::{Errors, read, shipped};
 
@@ -57,7 +58,7 @@ impl Situation {
 
     /// Runs the situation with this seed and checks the explanation.
     pub fn tell(&self, seed: u64) -> Told {
-        let report = squall_fuzzer::runner::report(&Plan { seed, ..self.plan.clone() });
+        let report = Run::new(&self.plan).with_seed(seed).one_of_many().judge().report();
         // Every run begins without a leader. That counts only if a fault is active then.
         let is_about_start = report.faults.iter().any(|it| it.from_ns == Some(0));
         let outages = report.outages.iter().filter(|outage| is_about_start || outage.from > Time::ZERO);

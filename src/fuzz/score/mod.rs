@@ -8,7 +8,7 @@ pub(crate) use overlaps::overlapping_faults;
 
 use squall_core::collections::SortedSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{Harm, Proof, Proven, Prover};
+use squall_fuzzer::runner::{Harm, Proof, Proven, Prover, Run};
 use squall_judges::report::{FaultSpan, Outage, Report, RunVerdict, Suspect};
 
 /// One outage, and what the runs without each fault say about its blame.
@@ -44,7 +44,7 @@ const OUTAGES: usize = 8;
 
 /// Scores the outages of a run during which at least `overlap` faults or storms were active.
 pub(crate) fn score(plan: &Plan, overlap: usize) -> Vec<Scored> {
-    let report = squall_fuzzer::runner::report(plan);
+    let report = Run::new(plan).one_of_many().judge().report();
     if matches!(report.verdict, RunVerdict::Livelock) || report.panicked.is_some() {
         return Vec::new();
     }

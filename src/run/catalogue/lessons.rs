@@ -3,7 +3,7 @@
 use crate::render::run_page::sheet;
 use anyhow::anyhow;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::{Options, Run};
+use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, shipped};
 use squall_page::{Lesson, Recorder};
 
@@ -108,9 +108,9 @@ pub(crate) fn page() -> anyhow::Result<String> {
             shipped::find(name).first().map(|file| file.text).ok_or_else(|| anyhow!("{name} is missing"))?;
         let (plan, _) = scenario::read(text).map_err(|errors| anyhow!("{name}: {errors}"))?;
 
-        let options = Options { until: Some(Time::ZERO + length.min(plan.duration)), ..Options::default() };
+        let end = Time::ZERO + length.min(plan.duration);
         let mut recorder = Recorder::default();
-        let mut run = Run::new(&plan).with_options(&options).observed_by(&mut recorder).judge();
+        let mut run = Run::new(&plan).until(end).observed_by(&mut recorder).judge();
         run.outcome.file = Some(name.into());
         sheets.push(sheet(&plan, &run.report(), recorder, Some(lesson)));
     }

@@ -37,7 +37,7 @@ impl<'plan> CheckedRun<'plan> {
         }
     }
 
-    /// Makes the run. `run` has the same plan and options as its repetitions, and the caller's own observers.
+    /// Makes the run. `run` comes from [`Again::run`], and may have the caller's own observers.
     pub(crate) fn judge<'run>(&'run mut self, run: Run<'plan, 'run>) -> JudgedRun<'plan> {
         run.maybe_observed_by(self.coverage.as_mut())
             .maybe_observed_by(self.timeline.as_mut())
@@ -71,7 +71,7 @@ impl<'plan> CheckedRun<'plan> {
         let mut assessed = run.assess();
         if !uses_second_process {
             let is_chosen = runner::is_repeated(number, plan.seed);
-            assessed = runner::repeat(assessed, plan, (is_chosen, again.fail_fast), &|| again.options());
+            assessed = runner::repeat(assessed, (is_chosen, again.fail_fast), &|| again.run());
         }
         if is_alone {
             assessed.judge_alone();
@@ -97,7 +97,7 @@ fn idle_bug(again: Again<'_>, assessed: &Assessment) -> Option<Effect> {
 
     let mut correct = again.plan.clone();
     correct.restore_raft();
-    let end = runner::simulate(&correct, correct.seed, (), &again.options()).ok()?;
+    let end = Again { plan: &correct, ..again }.run().watch(&mut ()).ok()?;
 
     let name = again.plan.cluster.raft.bug.map_or("vote_ignores_logs".into(), |bug| format!("bug {bug:?}"));
     (end.digest == assessed.digest).then(|| Effect::idle(name, "a correct Raft does exactly the same"))

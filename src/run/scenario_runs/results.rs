@@ -12,7 +12,6 @@ use crate::system::files;
 use crate::system::second_process::Again;
 use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
-use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
 use squall_judges::report::{Effect, Interruption, Report, Timeline, arguments_for, with_other};
 use squall_page::Recorder;
@@ -67,8 +66,7 @@ impl<'a> Ran<'a> {
         checked.timeline = is_written.then(|| Timeline::new(&plan));
         let mut recorder = is_written.then(Recorder::default);
 
-        let options = again.options();
-        let run = checked.judge(Run::new(&plan).with_options(&options).maybe_observed_by(recorder.as_mut()));
+        let run = checked.judge(again.run().maybe_observed_by(recorder.as_mut()));
         let Reported { mut report, trouble, .. } =
             checked.report(run, scenario.name(), number, work.seeds() == 1);
 

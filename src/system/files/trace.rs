@@ -6,8 +6,8 @@ use super::seal::Syntax;
 use anyhow::Context;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_core::trace::{Focus, Observer, Record, Stretch};
-use squall_fuzzer::runner::{self, FileError, Options};
+use squall_core::trace::{Excerpt, Focus, Focused, Observer, Record, Stretch};
+use squall_fuzzer::runner::{self, FileError, Run};
 use squall_judges::report::format::count;
 use squall_judges::report::{Judges, Report};
 use squall_language::adapters;
@@ -143,7 +143,11 @@ impl TraceFile {
             }
             (None, None) => (Stretch::From(Time::ZERO), "the first"),
         };
-        let excerpt = runner::excerpt(plan, stretch, focus, DRAWN, &Options { until, ..Options::default() });
+
+        // If the run panics, the records up to then are still there.
+        let mut focused = Focused::new(focus, Excerpt::new(stretch, DRAWN));
+        let _ = Run::new(plan).until(until).watch(&mut focused);
+        let excerpt = focused.into_observer();
         excerpt.records().for_each(|record| self.writer.observe(record));
 
         if excerpt.left_out() > 0 {

@@ -2,14 +2,14 @@
 
 use super::super::comparisons::json;
 use super::super::written;
-use crate::common::{plan, records, some_of};
+use crate::common::{plan, records, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use crate::judges::twin::elections::Trace;
 use serde_json::Value;
 use squall_core::plan::{Cell, Measure, Plan};
 use squall_core::rng::{Stream, below};
 use squall_core::time::Time;
-use squall_fuzzer::runner::{report, watched_trial};
+use squall_fuzzer::runner::watched_trial;
 use squall_fuzzer::study::{Measured, WatchedElection};
 use std::collections::BTreeMap;
 
@@ -146,14 +146,18 @@ fn pauses_that_cause_no_election_add_no_failover() {
         let mut paused = plan(&scenario(seed, &(pauses.concat() + r#"(at: "9990ms", do: Pause(Leader))"#)));
 
         // Whatever else happens, each finished failover has a newly elected leader.
-        let whole = report(&paused);
+        let whole = report_of(&paused);
         let finished = whole.election_record.failovers().iter().filter(|failover| !failover.is_unfinished());
         assert!((finished.count() as u64) < whole.counters.elections, "seed {seed}");
 
         paused.faults.drain(..3);
-        let with = report(&paused).election_record;
+        let with = report_of(&paused).election_record;
         paused.faults.clear();
-        assert_eq!(with.failovers().len(), report(&paused).election_record.failovers().len(), "seed {seed}");
+        assert_eq!(
+            with.failovers().len(),
+            report_of(&paused).election_record.failovers().len(),
+            "seed {seed}"
+        );
         assert_eq!(with.interruptions.len(), 4, "seed {seed}");
     }
 }

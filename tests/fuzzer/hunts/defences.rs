@@ -1,10 +1,10 @@
 //! Random runs put each defence to work, with each of its settings. A contract checks nothing otherwise.
 
+use crate::common::report_of;
 use crate::hunt::shipped;
 use squall_core::plan::{Backoff, Cpu, Integrity, Plan, WhenFull};
 use squall_core::trace::Act;
 use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner::report;
 use squall_judges::report::Effect;
 use std::collections::BTreeMap;
 
@@ -60,7 +60,7 @@ fn assert_exercised(profile: &str, mut open: Vec<Demand<'_>>) {
     let mut seed = 0;
     while !open.is_empty() {
         let plan = draw(&profile, seed);
-        for effect in report(&plan).effects.iter().filter(|effect| effect.took_effect) {
+        for effect in report_of(&plan).effects.iter().filter(|effect| effect.took_effect) {
             for name in [effect.name.clone()].into_iter().chain(setting_at_work(&plan, effect)) {
                 *counts.entry(name).or_default() += 1;
             }

@@ -23,7 +23,11 @@ fn first_failure(profile: &str, software: &'static Negligent, duties: u64) -> Op
 
 fn replayed(plan: &Plan, software: &'static Negligent) -> Assessment {
     let text = write(plan);
-    Run::over(software, &text).unwrap_or_else(|errors| panic!("{errors}\n{text}")).judge().assess()
+    Run::over(software, &text)
+        .unwrap_or_else(|errors| panic!("{errors}\n{text}"))
+        .one_of_many()
+        .judge()
+        .assess()
 }
 
 #[test]

@@ -2,8 +2,7 @@
 
 use super::asked_seeds;
 use super::drafts::{Drawn, aims, draw};
-use crate::common::{plan, some_of};
-use squall_fuzzer::runner::report;
+use crate::common::{plan, report_of, some_of};
 use squall_judges::report::{Livelock, RunVerdict};
 use std::path::PathBuf;
 
@@ -46,7 +45,7 @@ fn accusation(text: &str) -> Option<String> {
 
         // A loss is no accusation of Raft where the faults break its assumptions.
         plan.allows_data_loss = plan.can_lose_data();
-        report(&plan)
+        report_of(&plan)
     };
     let Ok(report) = std::panic::catch_unwind(with_contracts) else {
         return Some("the report panicked".into());

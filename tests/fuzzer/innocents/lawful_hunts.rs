@@ -2,7 +2,7 @@
 
 use super::asked_seeds;
 use super::lawful::{IGNORES_UNKNOWN_CANDIDATES, VARIANTS};
-use crate::common::some_of;
+use crate::common::{report_of, some_of};
 use crate::hunt::{hunt_over, shipped};
 use squall_core::plan::Implementation;
 use squall_fuzzer::fuzz::{Failure, Strategy};
@@ -46,8 +46,5 @@ fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_member
 
     let mut correct = found.plan;
     correct.cluster.implementation = Implementation::Squall;
-    assert!(
-        Failure::of(&squall_fuzzer::runner::report(&correct).assessment()).is_none(),
-        "a correct Raft recovers"
-    );
+    assert!(Failure::of(&report_of(&correct).assessment()).is_none(), "a correct Raft recovers");
 }

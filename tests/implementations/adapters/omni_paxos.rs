@@ -1,11 +1,11 @@
 //! The adapter for Omni-Paxos. tests/raft/partial.rs shows that it recovers where Raft does not.
 
-use crate::common::some_of;
+use crate::common::{report_of, some_of};
 use squall_core::check::Verdict;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Body, Record};
-use squall_fuzzer::runner;
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Judgement, Report, RunVerdict};
 use std::path::Path;
 use std::process::Command;
@@ -18,7 +18,7 @@ fn shipped(name: &str) -> Plan {
 }
 
 fn report(plan: &Plan) -> Report {
-    runner::report(&Plan { seed: 1, ..plan.clone() })
+    report_of(&Plan { seed: 1, ..plan.clone() })
 }
 
 /// A breaker would drop messages within a session, which must be lossless.
@@ -67,7 +67,7 @@ fn a_server_that_restarts_is_sent_what_it_lacks() {
         faults: [(at: "6s", until: "7.5s", do: Crash(Node(5))), (at: "6.2s", for: "500ms", do: Crash(Leader))])"#;
     let (plan, _) = squall_language::scenario::read(text).expect("a scenario");
     let (mut records, mut log, mut sent) = (Vec::<Record>::new(), 0, 0);
-    runner::watch(&plan, 1, &mut records, &runner::Options::default()).expect("no panic");
+    Run::new(&plan).with_seed(1).watch(&mut records).expect("no panic");
     for record in records.iter().filter(|record| record.node == NodeId(5).into()) {
         match record.body {
             Body::Delivered { bytes, .. } if record.time.nanos() < 6_000_000_000 => log += bytes,

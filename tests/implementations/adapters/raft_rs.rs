@@ -1,6 +1,6 @@
 //! The crate `raft` of TiKV under the storm.
 
-use crate::common::some_of;
+use crate::common::{report_of, some_of};
 use squall_core::check::Verdict;
 use squall_core::plan::{Cell, Implementation, Measure, Plan, Property};
 use squall_core::rng::Rate;
@@ -44,7 +44,7 @@ fn broken(report: &Report) -> Vec<&'static str> {
 #[test]
 fn shipped_scenarios_hold() {
     for name in HELD {
-        let report = runner::report(&shipped(name));
+        let report = report_of(&shipped(name));
         assert_eq!(report.verdict, RunVerdict::Pass, "{name}: {:?}", report.reason());
     }
 }
@@ -58,7 +58,7 @@ fn what_was_found_is_there_still() {
         ("raft-rs-lease-in-transfer", Property::Linearizability, RunVerdict::Safety),
         ("raft-rs-lease-paused", Property::Linearizability, RunVerdict::Safety),
     ] {
-        let report = runner::report(&shipped(&format!("findings/{name}")));
+        let report = report_of(&shipped(&format!("findings/{name}")));
         assert_eq!(broken(&report), [property.name()], "{name}");
         assert_eq!(report.verdict, verdict, "{name}");
     }
@@ -67,7 +67,7 @@ fn what_was_found_is_there_still() {
 /// A lone voter leads before its term is durable, and may lead the same term twice.
 #[test]
 fn a_lone_voter_loses_what_was_committed() {
-    let report = runner::report(&shipped("findings/raft-rs-lone-voter"));
+    let report = report_of(&shipped("findings/raft-rs-lone-voter"));
     assert_eq!(report.verdict, RunVerdict::Safety);
     let broken = broken(&report);
     for property in [Property::LogMatching, Property::CommittedChain, Property::AcknowledgedWrites] {
@@ -77,7 +77,7 @@ fn a_lone_voter_loses_what_was_committed() {
 
 #[test]
 fn a_priority_and_a_longer_log_block_the_only_candidate_that_could_win() {
-    let report = runner::report(&shipped("findings/raft-rs-priority-deadlock"));
+    let report = report_of(&shipped("findings/raft-rs-priority-deadlock"));
     assert_eq!((report.verdict, report.counters.elections), (RunVerdict::Expectation, 0));
     assert!(report.counters.candidacies > 20, "{}", report.counters.candidacies);
 }
@@ -87,7 +87,7 @@ fn a_priority_and_a_longer_log_block_the_only_candidate_that_could_win() {
 fn a_panic_is_a_verdict() {
     let mut plan = shipped("findings/raft-rs-pre-vote-in-term-0");
     plan.cluster.priorities = vec![2, 1, 1];
-    let mut report = runner::report(&plan);
+    let mut report = report_of(&plan);
     report.file = Some("x.ron".into());
     assert_eq!(report.replay().as_deref(), Some("squall run x.ron --seed 1 --implementation RaftRs"));
     let sound = report.checks.last().expect("checks");
@@ -106,7 +106,7 @@ fn a_panic_is_a_verdict() {
 fn a_panic_is_never_waived_for_what_a_process_was_told() {
     let text = r#"(format: 1, name: "x", duration: "6s", cluster: (voters: 3, implementation: RaftRs, integrity: Unchecked),
         clients: (count: 4), faults: [(at: "1s", for: "4s", do: Corrupt(links: All, rate: 0.05, kind: BitFlip(1, 4)))])"#;
-    let report = runner::report(&read(text).expect("a scenario").0);
+    let report = report_of(&read(text).expect("a scenario").0);
     assert!(broken(&report).contains(&Property::SoundImplementation.name()), "{:?}", report.checks);
     assert_eq!(report.verdict, RunVerdict::Panicked, "{:?}", report.reason());
 }
@@ -135,7 +135,7 @@ fn random_runs_hold() {
     (profile.cluster.priorities, profile.cluster.reads.leases) = (Rate::ZERO, Rate::ZERO);
     for seed in some_of(0..60) {
         let plan = draw(&profile, seed);
-        let report = runner::report(&plan);
+        let report = report_of(&plan);
         assert_eq!(report.verdict, RunVerdict::Pass, "seed {seed}: {:?}", report.reason());
         // A drawn plan reads back from its own text.
         let written = squall_language::scenario::write(&plan);

@@ -1,18 +1,17 @@
 //! Runs in which the cluster looks one way from inside, and another way to its clients.
 
-use crate::common::{path, plan, shipped, some_of};
+use crate::common::{path, plan, report_of, shipped, some_of};
 use Judgement::{Failed, Held, Waived};
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::report;
 use squall_judges::report::{Judgement, Report};
 
 fn case(name: &str, seed: u64) -> Report {
     let text = std::fs::read_to_string(path(&format!("tests/judges/service/{name}.ron"))).expect("a case");
-    report(&Plan { seed, ..plan(&text) })
+    report_of(&Plan { seed, ..plan(&text) })
 }
 
 fn run(fields: &str, seed: u64) -> Report {
-    report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {fields})"#)))
+    report_of(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {fields})"#)))
 }
 
 fn verdicts(report: &Report) -> Vec<Judgement> {
@@ -53,7 +52,7 @@ fn long_timers_hide_no_outage() {
 
 #[test]
 fn commits_that_serve_nobody_split_no_outage() {
-    let report = report(&shipped("cures/overload"));
+    let report = report_of(&shipped("cures/overload"));
     let last = report.client_outages.last().expect("an outage");
     assert!(last.length().as_secs_f64() > 12.0 && last.is_lasting, "{last:?}");
     assert!(report.phases_of(last).len() > 1);

@@ -8,8 +8,8 @@ use crate::fuzzer::innocents::drafts::{aims, draw};
 use squall_core::plan::{Expectation, Moment, Plan, Span};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::{Options, judge};
-use squall_judges::report::{Judgement, Judges, Report};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::{Judgement, Report};
 use std::ops::Range;
 
 #[test]
@@ -34,9 +34,9 @@ fn the_service_in_any_scenario_follows_from_its_history() {
 
 fn compare(mut plan: Plan, seed: u64, differ: &mut Differences) -> Report {
     let period = expect_service(&mut plan, seed);
-    let (mut judges, mut records) = (Judges::new(&plan), Vec::new());
-    let outcome = judge(&plan, &mut judges, &mut [&mut records], &Options::default());
-    let report = Report::new(&plan, &judges, &outcome);
+    let mut records = Vec::new();
+    let run = Run::new(&plan).observed_by(&mut records).judge();
+    let report = Report::new(&plan, &run.judges, &run.outcome);
 
     let history = History::new(&plan, &records, report.simulated.nanos());
     history.compare(&report, differ);

@@ -9,8 +9,8 @@ use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
-use squall_fuzzer::runner::{Options, judge};
-use squall_judges::report::{Judges, Report};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::Report;
 
 /// When a member was back, the member, when it had caught up, its missed entries, and whether by snapshot.
 type CatchUp = (Time, NodeId, Option<Time>, u64, bool);
@@ -26,9 +26,9 @@ fn catching_up_and_two_leaders_follow_from_the_trace() {
 
     for seed in asked_seeds().unwrap_or_else(|| some_of(0..200)) {
         let plan = squall_fuzzer::fuzz::draw(&profiles[seed as usize % profiles.len()], seed);
-        let (mut judges, mut records) = (Judges::new(&plan), Vec::new());
-        let outcome = judge(&plan, &mut judges, &mut [&mut records], &Options::default());
-        let report = Report::new(&plan, &judges, &outcome);
+        let mut records = Vec::new();
+        let run = Run::new(&plan).observed_by(&mut records).judge();
+        let report = Report::new(&plan, &run.judges, &run.outcome);
 
         let told_catch_ups = report
             .catch_ups

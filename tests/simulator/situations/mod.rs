@@ -3,7 +3,7 @@
 
 mod table;
 
-use crate::common::{plan, records, report};
+use crate::common::{plan, records, report, report_of};
 use squall_core::plan::Plan;
 use squall_core::raft::RaftSoftware;
 use squall_core::trace::{Body, MembersPart, Outcome};
@@ -423,7 +423,7 @@ fn local_reads_are_warned_of_only_with_clients() {
 fn records_stand_under_the_violation_that_they_led_to() {
     let faults = r#"(at: "2s", for: "2s", do: DiskStall(Nodes([2, 3]))),
         (at: "3s", for: "1s", do: Crash(Nodes([2, 3]))), (at: "3s", do: Crash(Node(1)))"#;
-    let report = squall_fuzzer::runner::report(&situation("bug: AckBeforeFlush", faults, ""));
+    let report = report_of(&situation("bug: AckBeforeFlush", faults, ""));
     let form = squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
     let text = squall::internal::text::brief(&report, &form);
     let places = ["of durable commit", "n1 knows entry", "of leader completeness"].map(|it| text.find(it));

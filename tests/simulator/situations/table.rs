@@ -1,7 +1,7 @@
 //! What operators report, as blocks of `tests/simulator/situations/table.txt`. Each block is a test.
 
 use super::read_back;
-use crate::common::path;
+use crate::common::{path, report_of};
 use squall_core::plan::Plan;
 use squall_judges::report::Judgement;
 use std::collections::BTreeMap;
@@ -87,7 +87,7 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
             .filter(|found| key != "error" || !found.contains(wanted));
     }
     let plan = read_back(text);
-    (0..3).map(|seed| squall_fuzzer::runner::report(&Plan { seed, ..plan.clone() })).find_map(|report| {
+    (0..3).map(|seed| report_of(&Plan { seed, ..plan.clone() })).find_map(|report| {
         if key == "expect" {
             let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
             let missed = missed.map(|it| format!("{}: {}", it.text, it.why));

@@ -31,7 +31,7 @@ use crate::draw::plan::choose;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
 use crate::run::cut_short;
-use crate::run::judged::Run;
+use crate::run::one::Run;
 use crate::shrink::signature::Failure;
 use allowance::Allowance;
 use conditions::Conditions;

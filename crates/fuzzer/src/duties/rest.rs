@@ -5,7 +5,7 @@ use super::allowance::Allowance;
 use super::conditions::Conditions;
 use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
-use crate::run::one::watch_without_digest;
+use crate::run::one::Run;
 use crate::script::resolve::Resolver;
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Expectation, Moment, Plan, Settle, Span};
@@ -54,7 +54,7 @@ pub(super) fn wait_for(conditions: &Conditions, allowance: Allowance) -> Option<
     let mut waiting = Waiting::new(conditions);
 
     // A script would lack the ends of the faults that a panic has cut short, and so fail any software.
-    let Ok(end) = watch_without_digest(&Plan { events, ..plan.clone() }, &mut waiting) else {
+    let Ok(end) = Run::new(&Plan { events, ..plan.clone() }).without_digest().watch(&mut waiting) else {
         return Some((plan, Ending::Panic));
     };
     if end.events >= allowance.0 {

@@ -1,7 +1,7 @@
 //! Finds the node that could have ended a long outage, but did not campaign.
 
 use super::violation_chain::fetch;
-use crate::run::one::{Options, watch};
+use crate::run::one::Run;
 use squall_core::collections::{IdMap, SortedSet};
 use squall_core::ids::{Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
@@ -59,7 +59,7 @@ pub fn idle_candidate(plan: &Plan, report: &Report) -> Option<IdleCandidate> {
         from_leaders: IdMap::default(),
         longest: None,
     };
-    let _ = watch(plan, plan.seed, &mut voters, &Options { until: Some(end), ..Options::default() });
+    let _ = Run::new(plan).until(end).watch(&mut voters);
     voters.note_idle(end);
 
     // The second run fetches the records that show its idleness.

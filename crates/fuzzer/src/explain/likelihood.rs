@@ -6,8 +6,7 @@
 //! one event is left in it.
 
 use crate::run::beginning::Beginning;
-use crate::run::judged::{JudgedRun, Run};
-use crate::run::one::{Options, watch};
+use crate::run::one::Run;
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
@@ -96,8 +95,7 @@ fn affordable_moments(runs: u64, length: Duration, until: Time) -> usize {
 /// Runs a plan again for the events that may have decided it.
 fn events_before(plan: &Plan, before: Time) -> Vec<Record> {
     let mut events = Events { all: Vec::new(), before };
-    let options = Options { until: Some(before), ..Options::default() };
-    let _ = watch(plan, plan.seed, &mut events, &options);
+    let _ = Run::new(plan).until(before).watch(&mut events);
     events.all
 }
 
@@ -194,8 +192,7 @@ fn fails(plan: &Plan, beginning: &Beginning<'_, Judges>, luck: u32, until: Time,
         return false;
     }
 
-    let options = Options { until: Some(until), ..Options::default() };
-    let report = JudgedRun::new(plan, judges, ended, &options).assess();
+    let report = Run::new(plan).until(until).seen_by(judges, ended).assess();
     Failure::of(&report).is_some_and(|other| other.signature == failure.signature)
 }
 

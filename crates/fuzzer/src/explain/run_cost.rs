@@ -76,13 +76,14 @@ pub fn cost_of_run(plan: &Plan, counters: &Counters) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::run::one::Run;
 
     #[test]
     fn large_values_cost_more_than_their_events() {
         let text = r#"(format: 1, name: "blobs", duration: "1s", cluster: (voters: 3),
             clients: (count: 1, arrival: OpenLoop(rate: 20), value_bytes: "128KiB"))"#;
         let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
-        let report = crate::run::judged::Run::new(&plan).judge().assess();
+        let report = Run::new(&plan).judge().assess();
         assert!(weighted_events(&plan, &report) > 10 * report.events);
     }
 
@@ -94,7 +95,7 @@ mod tests {
                     for: Constant("{length}"), do: Starve(kind: Heartbeats, to: Node(1)))])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-            let report = crate::run::judged::Run::new(&plan).judge().assess();
+            let report = Run::new(&plan).judge().assess();
             let of_events = weighted_events(&plan, &report) - report.faults.len() as u64 * EVENTS_PER_FAULT;
             of_events / cost_of_run(&plan, &report.counters).max(report.events)
         };

@@ -2,7 +2,7 @@
 
 use super::ballots::Ballots;
 use crate::run::impossible_effects::is_given_up;
-use crate::run::one::{Options, watch};
+use crate::run::one::Run;
 use squall_core::check::mistake::{Mistake, ModelState, Wrong};
 use squall_core::check::{Chain, Trail};
 use squall_core::check::{Inquiry, Verdict, Violation};
@@ -149,7 +149,7 @@ fn examined(plan: &Plan, check: &str, violation: &Violation) -> Option<(Chain, O
 /// Runs a plan again for some of its records, and what their messages say.
 pub(crate) fn fetch(plan: &Plan, wanted: BTreeSet<RecordId>) -> (Vec<Record>, BTreeMap<RecordId, Content>) {
     let mut kept = Kept { wanted, ..Kept::default() };
-    let _ = watch(plan, plan.seed, &mut kept, &Options::default());
+    let _ = Run::new(plan).watch(&mut kept);
     (kept.records, kept.contents)
 }
 
@@ -157,7 +157,7 @@ pub(crate) fn fetch(plan: &Plan, wanted: BTreeSet<RecordId>) -> (Vec<Record>, BT
 pub fn chain_to_panic(plan: &Plan, report: &Report) -> Option<BrokenRule> {
     let why = report.panicked.as_ref().filter(|why| !is_given_up(why))?;
     let mut last = LastEvent(None);
-    let _ = watch(plan, plan.seed, &mut last, &Options::default());
+    let _ = Run::new(plan).watch(&mut last);
     let Record { id: record, time, node, .. } = last.0?;
     let message = format!("The run broke off during a step of {node}: {why}");
     let violation = Violation { record, time, message, count: 1, examined: 1 };
@@ -184,7 +184,7 @@ impl Examiners {
             Self { trail, judges, inquiry, ballots: Ballots::default(), target, is_done: false };
 
         // Where a replica panics, the records up to there are what counts.
-        let _ = watch(plan, plan.seed, &mut examiners, &Options::default());
+        let _ = Run::new(plan).watch(&mut examiners);
         examiners
     }
 }

@@ -1,7 +1,20 @@
-//! A *hunt* makes the random runs of a profile, one for each seed. Start with `hunter`.
+//! A *hunt* makes the random runs of a profile, one for each seed.
+//!
+//! A seed passes through five stages, in one direction. `Hunter::run` in `hunter` calls them:
+//!
+//! 1. **Draw** a plan, blindly or with what earlier runs have shown.
+//! 2. **Run** it until its verdict is certain (`attempts`). A `scout` may end the first attempt early.
+//! 3. **Probe** whether it has recovered only by luck (`quiet_probe`).
+//! 4. Test a **duty** in a second, calm run.
+//! 5. **Record** the result as a `random_run`, whose plan is a scenario that a user can replay.
+//!
+//! `settings` has what all stages share, and `timeout_probe` measures the timers of unknown software first.
 
+mod attempts;
 pub(crate) mod hunter;
 mod quiet_probe;
+pub(crate) mod random_run;
 mod scout;
+pub(crate) mod settings;
 mod timeout_probe;
 pub(crate) mod unjudged;

@@ -1,8 +1,7 @@
 //! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
 
 use crate::run::beginning::Beginning;
-use crate::run::judged::{JudgedRun, Run};
-use crate::run::one::{Options, watch_without_digest};
+use crate::run::one::Run;
 use crate::shrink::signature::Failure;
 use squall_core::ids::{Address, Index, NodeId};
 use squall_core::plan::{Expectation, Plan};
@@ -14,14 +13,14 @@ use squall_judges::report::{Assessment, Judges};
 /// The report of a probe, if it fails.
 pub(crate) fn failure(probe: &Plan) -> Option<Assessment> {
     let mut watched = Watched::new(probe)?;
-    let ended = watch_without_digest(probe, &mut watched);
+    let ended = Run::new(probe).without_digest().watch(&mut watched);
     if watched.is_done() {
         return None;
     }
-    Failure::of(&JudgedRun::new(probe, watched.judges, ended, &Options::default()).assess())?;
+    Failure::of(&Run::new(probe).seen_by(watched.judges, ended).assess())?;
 
     // Nearly all probes pass, so only now are the digest and the causes worth their time.
-    Some(Run::new(probe).judge_with(Judges::new(probe)).assess())
+    Some(Run::new(probe).one_of_many().judge().assess())
 }
 
 /// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.
@@ -117,7 +116,6 @@ mod tests {
     use crate::hunt::scout::Scout;
     use crate::liveness_bounds::owed_recovery::Tested;
     use crate::run::beginning::tests::{plans, records};
-    use crate::run::one::watch;
     use crate::seeds::some_of;
     use crate::timers::Timers;
 
@@ -126,7 +124,7 @@ mod tests {
         let mut settled = 0;
         for plan in plans("profiles/quick") {
             let mut scout = Scout::new(&plan, Judges::new(&plan), None).until_the_end();
-            watch(&plan, plan.seed, &mut scout, &Options::default()).expect("no panic");
+            Run::new(&plan).watch(&mut scout).expect("no panic");
             let tested = Tested { timers: Timers::Drawn, bound: None };
             let (quorums, _) = scout.probes.of_disarray(&plan, tested, 0).unwrap_or_default();
             let [first, .., last] = quorums.as_slice() else { continue };

@@ -1,6 +1,6 @@
 //! Measures the election timeouts of software that does not come with Squall.
 
-use crate::run::one::{Options, watch};
+use crate::run::one::Run;
 use crate::timers::{SETTINGS, Timeouts, Timers};
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Guest, Implementation, Plan};
@@ -70,7 +70,7 @@ fn first_campaigns(plan: &Plan) -> Option<Timeouts> {
     for seed in 0..SEEDS {
         let mut seen = Campaigns { waiting: plan.cluster.members().all(), times: Vec::new() };
         // A panic shows in the hunt too.
-        let _ = watch(plan, seed, &mut seen, &Options::default());
+        let _ = Run::new(plan).with_seed(seed).watch(&mut seen);
         seen.times.retain(|time| *time >= SHORTEST);
         if seen.times.is_empty() {
             return None;

@@ -75,7 +75,7 @@ impl<'p, O: Observer + Clone> Beginning<'p, O> {
 pub(crate) mod tests {
     use super::*;
     use crate::draw::plan::draw;
-    use crate::run::one::{Options, watch};
+    use crate::run::one::Run;
     use crate::seeds::some_of;
     use squall_core::trace::Record;
     use squall_language::scenario::read_profile;
@@ -89,7 +89,7 @@ pub(crate) mod tests {
 
     pub(crate) fn records(plan: &Plan) -> Vec<Record> {
         let mut records = Vec::new();
-        watch(plan, plan.seed, &mut records, &Options::default()).expect("no panic");
+        Run::new(plan).watch(&mut records).expect("no panic");
         records
     }
 

@@ -5,8 +5,7 @@
 //! take minutes then, and again for each report on it.
 
 use super::findings::statable;
-use super::judged::Run;
-use super::one::{Options, watch};
+use super::one::Run;
 use crate::script::resolve::Resolver;
 use crate::shrink::remove::{drop_events_after_end, drop_recovery};
 use crate::shrink::signature::Failure;
@@ -45,7 +44,7 @@ pub(crate) fn finding(plan: &Plan, failure: &Failure) -> (Plan, Assessment) {
 fn script_until(plan: &Plan, end: Time) -> Option<Plan> {
     // After a panic, the faults up to there are all that is needed.
     let mut faults = Resolver::default();
-    let _ = watch(plan, plan.seed, &mut faults, &Options { until: Some(end), ..Options::default() });
+    let _ = Run::new(plan).until(end).watch(&mut faults);
 
     let mut script = faults.script(plan, plan.seed);
     script.duration = end.since(Time::ZERO).min(plan.duration);

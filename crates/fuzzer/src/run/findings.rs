@@ -1,6 +1,6 @@
 //! Runs for finding failures: each is judged and written down as a script.
 
-use super::judged::Run;
+use super::one::Run;
 use crate::script::resolve::Resolver;
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Failure;
@@ -24,7 +24,7 @@ pub struct Finding {
 /// Runs a plan with its seed, judges it and writes it down as a script.
 pub fn find(plan: &Plan) -> Finding {
     let mut resolver = Resolver::default();
-    let run = Run::new(plan).observed_by(&mut resolver).judge_with(Judges::new(plan));
+    let run = Run::new(plan).observed_by(&mut resolver).one_of_many().judge();
     let (report, evidence) = (run.assess(), run.evidence());
     Finding { failure: Failure::of(&report), report, evidence, script: resolver.script(plan, plan.seed) }
 }

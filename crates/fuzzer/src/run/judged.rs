@@ -1,100 +1,112 @@
-//! The way from a plan to its report: a [`Run`], and then a [`JudgedRun`].
+//! The way from a [`Run`] to its report: the judges observe it, and leave a [`JudgedRun`].
 
+use super::both::Both;
+use super::determinism::Checkpoints;
 use super::impossible_effects;
-use super::one::{Options, evidence, lost_writes, outcome, run_until_decided, run_with_judges};
+use super::one::Run;
 use super::panics::Panicked;
 use squall_core::plan::Plan;
-use squall_core::time::Time;
+use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
 use squall_core::world::End;
-use squall_judges::report::{Assessment, Evidence, Inquiries, Judges, Outcome, Report};
-use squall_language::adapters::{self, SharedSoftware};
-use squall_language::scenario::{self, Errors};
+use squall_judges::report::{
+    Assessment, Evidence, Inquiries, Judges, LastRecords, Livelock, LostWrites, Outcome, Report, WriteAudit,
+};
 use std::borrow::Cow;
+use std::num::NonZeroU64;
 
-/// Runs a plan and returns its report, as that of one seed among many.
-pub fn report(plan: &Plan) -> Report {
-    Run::new(plan).judge_with(Judges::new(plan)).report()
-}
-
-/// Builds one run of a scenario. [`Run::judge`] simulates it.
-///
-/// It borrows its options and observers only until then.
-#[must_use]
-pub struct Run<'plan, 'run> {
-    plan: Cow<'plan, Plan>,
-    options: Option<&'run Options>,
-    observers: Vec<&'run mut dyn Observer>,
-    has_digest: bool,
-}
-
-impl<'plan, 'run> Run<'plan, 'run> {
-    /// The run of a plan with its own seed and the default options.
-    pub fn new(plan: &'plan Plan) -> Self {
-        Self::of_plan(Cow::Borrowed(plan))
+impl<'plan> Run<'plan, '_> {
+    /// Simulates the run, and checks the safety rules and the scenario's expectations. A panic of a node
+    /// becomes the run's verdict. A run that leaves a part of its scenario [untested](Report::untested) is no
+    /// pass, unless it is [one of many](Self::one_of_many).
+    pub fn judge(mut self) -> JudgedRun<'plan> {
+        self.seed_plan();
+        let mut judges = Judges::new(&self.plan);
+        let ended = self.show_to(&mut judges);
+        self.into_judged(judges, ended)
     }
 
-    /// The run of a scenario's text with your software, whatever implementation the scenario names.
-    ///
-    /// # Errors
-    /// If the text is not a valid scenario, or asks for a feature that the software lacks.
-    ///
-    /// # Panics
-    /// If [`Software::lacks`](squall_core::replica::Software::lacks) names an unknown feature.
-    pub fn over(software: SharedSoftware, text: &str) -> Result<Self, Errors> {
-        let (plan, _warnings) = scenario::read_for(text, Some(adapters::hand_in(software)))?;
-        Ok(Self::of_plan(Cow::Owned(plan)))
+    /// Judges the run as one of many, by judges that were made for its plan and have seen no records.
+    #[doc(hidden)]
+    pub fn judge_with(mut self, mut judges: Judges) -> JudgedRun<'plan> {
+        let ended = self.show_to(&mut judges);
+        self.seen_by(judges, ended)
     }
 
-    fn of_plan(plan: Cow<'plan, Plan>) -> Self {
-        Self { plan, options: None, observers: Vec::new(), has_digest: true }
+    /// Judges the run as one of many, without looking for causes. It ends at the first of the `checkpoints`
+    /// at which it `is_decided`.
+    pub(crate) fn judge_until_decided(
+        self,
+        checkpoints: &[Time],
+        mut is_decided: impl FnMut(&Judges, Time) -> bool,
+    ) -> JudgedRun<'plan> {
+        let mut judges = Judges::new(&self.plan).without_causes();
+        let mut until = None;
+        let ended = self.simulate(&mut judges, checkpoints, &mut |judges, now| {
+            until = is_decided(judges, now).then_some(now);
+            until.is_some()
+        });
+        self.until(until).seen_by(judges, ended)
     }
 
-    /// Replaces the scenario's seed.
-    pub fn with_seed(mut self, seed: u64) -> Self {
-        self.plan.to_mut().seed = seed;
-        self
+    /// The run as one of many, which these judges have seen already. A caller that ends a run early or
+    /// branches it simulates the run itself, and goes on from here.
+    pub(crate) fn seen_by(mut self, judges: Judges, ended: Result<End, Panicked>) -> JudgedRun<'plan> {
+        self.seed_plan();
+        self.one_of_many().into_judged(judges, ended)
     }
 
-    /// Sets the options of the run, and of the repetitions that its report needs.
-    pub fn with_options(self, options: &'run Options) -> Self {
-        Self { options: Some(options), ..self }
-    }
-
-    /// Adds an observer beside the judges. It can't end the run, and sees none of the repetitions.
-    pub fn observed_by(mut self, observer: &'run mut dyn Observer) -> Self {
-        self.observers.push(observer);
-        self
-    }
-
-    /// Adds an observer, if there is one.
-    pub fn maybe_observed_by(self, observer: Option<&'run mut impl Observer>) -> Self {
-        match observer {
-            Some(observer) => self.observed_by(observer),
-            None => self,
+    /// Simulates the run for the judges and its observers. Judges that are alone have their own, faster copy
+    /// of the world.
+    pub(super) fn show_to(&mut self, judges: &mut Judges) -> Result<End, Panicked> {
+        let others = &mut std::mem::take(&mut self.observers);
+        if !others.is_empty() {
+            self.watch(&mut Both { judges, others, others_may_end: false })
+        } else if cfg!(debug_assertions) {
+            // Such a build makes no records in place, so a second copy of the world would only take time to
+            // compile.
+            self.watch(judges)
+        } else {
+            self.simulate(judges, &[], &mut |_, _| false)
         }
     }
 
-    /// Saves the time for the digest. The digest in the report then means nothing.
-    pub fn without_digest(self) -> Self {
-        Self { has_digest: false, ..self }
+    /// Writes the seed into the plan, from where reports take it.
+    fn seed_plan(&mut self) {
+        if self.plan.seed != self.seed {
+            self.plan.to_mut().seed = self.seed;
+        }
     }
 
-    /// Simulates the run, and checks the safety rules and the scenario's expectations. A panic of a node
-    /// becomes the run's verdict. A run that leaves a part of its scenario [untested](Report::untested) is no
-    /// pass.
-    pub fn judge(self) -> JudgedRun<'plan> {
-        let judges = Judges::new(&self.plan);
-        JudgedRun { is_alone: true, ..self.judge_with(judges) }
+    fn into_judged(self, judges: Judges, ended: Result<End, Panicked>) -> JudgedRun<'plan> {
+        let outcome = impossible_effects::settle(self.outcome(ended), &self.plan, &judges);
+        let Self { plan, until, disturbance, is_one_of_many, .. } = self;
+        JudgedRun { judges, outcome, plan, until, disturbance, is_one_of_many }
     }
 
-    /// Makes the run with these judges, which were made for its plan and have seen no records. It counts
-    /// as one of many, so it may pass with a part untested.
-    pub fn judge_with(mut self, mut judges: Judges) -> JudgedRun<'plan> {
-        let default = Options::default();
-        let options = self.options.unwrap_or(&default);
-        let ended = run_with_judges(&self.plan, self.has_digest, &mut judges, &mut self.observers, options);
-        JudgedRun::of_plan(self.plan, judges, ended, options)
+    /// What a report needs to know about the end of a run.
+    fn outcome(&self, ended: Result<End, Panicked>) -> Outcome {
+        let plan = &*self.plan;
+        let cut = self.until.is_some_and(|until| until < Time::ZERO + plan.duration);
+        match ended {
+            Ok(End { digest, events, time, livelock, waiting, .. }) => {
+                let most = plan.events.map(NonZeroU64::get).filter(|most| events >= *most);
+                let livelock = livelock.then(|| most.map_or(Livelock::Instant, Livelock::Events));
+                Outcome { digest, end: time, events, livelock, cut, waiting, ..Outcome::default() }
+            }
+            Err(Panicked { message }) => {
+                // A second run gives the time and the digest up to the panic.
+                let mut again = Checkpoints::default();
+                let _ = Run::new(plan).until(self.until).disturbed_by(self.disturbance).watch(&mut again);
+                Outcome {
+                    digest: again.digest(),
+                    end: again.time(),
+                    panicked: Some(message),
+                    cut,
+                    ..Outcome::default()
+                }
+            }
+        }
     }
 }
 
@@ -105,62 +117,13 @@ pub struct JudgedRun<'plan> {
     /// How the run ended. The caller may add what only it knows, such as the scenario's file.
     pub outcome: Outcome,
     plan: Cow<'plan, Plan>,
-    /// The options with which the run is repeated.
-    options: Options,
-    /// Whether no other run can test what this one has missed.
-    is_alone: bool,
+    /// The time at which it was ended on purpose, if it was.
+    pub(crate) until: Option<Time>,
+    disturbance: Option<Duration>,
+    is_one_of_many: bool,
 }
 
-impl<'plan> JudgedRun<'plan> {
-    /// A run that these judges have seen. Callers that end a run early or branch it make the run themselves,
-    /// and go on from here.
-    pub(crate) fn new(
-        plan: &'plan Plan,
-        judges: Judges,
-        ended: Result<End, Panicked>,
-        options: &Options,
-    ) -> Self {
-        Self::of_plan(Cow::Borrowed(plan), judges, ended, options)
-    }
-
-    /// Makes a run without looking for causes, and cuts it at the first of the `checkpoints` at which it
-    /// `is_decided`.
-    pub(crate) fn until_decided(
-        plan: &'plan Plan,
-        checkpoints: &[Time],
-        mut is_decided: impl FnMut(&Judges, Time) -> bool,
-    ) -> Self {
-        let mut judges = Judges::new(plan).without_causes();
-        let mut until = None;
-        let ended = run_until_decided(
-            plan,
-            (plan.seed, true),
-            &mut judges,
-            &Options::default(),
-            checkpoints,
-            &mut |judges, now| {
-                until = is_decided(judges, now).then_some(now);
-                until.is_some()
-            },
-        );
-        Self::new(plan, judges, ended, &Options { until, ..Options::default() })
-    }
-
-    /// The time at which it was ended on purpose, if it was.
-    pub(crate) const fn until(&self) -> Option<Time> {
-        self.options.until
-    }
-
-    fn of_plan(
-        plan: Cow<'plan, Plan>,
-        judges: Judges,
-        ended: Result<End, Panicked>,
-        options: &Options,
-    ) -> Self {
-        let outcome = impossible_effects::settle(outcome(&plan, ended, options), &plan, &judges);
-        Self { judges, outcome, plan, options: options.again(), is_alone: false }
-    }
-
+impl JudgedRun<'_> {
     /// Everything that the run showed: its verdict, its figures, and the blame for each outage.
     ///
     /// If a safety rule was broken, or a fault may have destroyed data, this simulates the run again to
@@ -172,7 +135,7 @@ impl<'plan> JudgedRun<'plan> {
     /// The verdict alone, which is much cheaper than a report. For programs that make thousands of runs.
     pub fn assess(&self) -> Assessment {
         let mut assessed = Assessment::new(&self.plan, &self.judges, &self.outcome);
-        if self.is_alone {
+        if !self.is_one_of_many {
             assessed.judge_alone();
         }
         assessed
@@ -181,13 +144,35 @@ impl<'plan> JudgedRun<'plan> {
     /// The report for a caller that has assessed the run, and has made inquiries of its own. This adds the
     /// evidence and the lost writes to them.
     pub fn report_from(&self, assessed: Assessment, inquiries: Inquiries) -> Report {
-        let lost_writes = lost_writes(&self.plan, &assessed, &self.judges, &self.options);
+        let lost_writes = self.lost_writes(&assessed);
         let inquiries = Inquiries { evidence: self.evidence(), lost_writes, ..inquiries };
         Report::assemble(&self.plan, &self.judges, &self.outcome, assessed, inquiries)
     }
 
     /// The last records before the first violation, for which the run is repeated up to there.
     pub(crate) fn evidence(&self) -> Option<Evidence> {
-        evidence(&self.plan, &self.judges, &self.options)
+        let mut kept = LastRecords::up_to(self.judges.first_violation()?);
+        self.repeat_for(&mut kept);
+        kept.into_evidence()
+    }
+
+    /// The acknowledged writes that the run lost. It is repeated if there may be any, unless the judges have
+    /// counted them.
+    fn lost_writes(&self, assessed: &Assessment) -> Option<LostWrites> {
+        if let Some(audit) = self.judges.audit() {
+            return audit.lost(self.judges.view());
+        }
+        if assessed.nondeterminism.is_some() || !assessed.may_have_lost_writes() {
+            return None;
+        }
+
+        let mut audit = WriteAudit::new(&self.plan, assessed.counters.records);
+        self.repeat_for(&mut audit);
+        audit.lost(self.judges.view())
+    }
+
+    /// Simulates the run again. If it panics, the records up to the panic still count.
+    fn repeat_for(&self, observer: &mut dyn Observer) {
+        let _ = Run::new(&self.plan).until(self.until).disturbed_by(self.disturbance).watch(observer);
     }
 }

@@ -3,16 +3,18 @@
 
 pub(crate) mod abandon;
 pub(crate) mod beginning;
+mod both;
 pub(crate) mod cut_short;
 pub(crate) mod determinism;
 pub(crate) mod findings;
 pub(crate) mod impossible_effects;
 pub(crate) mod judged;
+pub(crate) mod look;
 pub(crate) mod message_kinds;
 pub(crate) mod one;
 pub(crate) mod panics;
 pub(crate) mod pool;
-#[cfg_attr(not(feature = "progress"), path = "no_progress.rs")]
+#[cfg(feature = "progress")]
 pub(crate) mod progress;
 pub(crate) mod repeat;
 pub(crate) mod shrink_attempts;

@@ -1,313 +1,163 @@
-//! Makes one run for an observer. The module `judged` puts these steps together to make a report.
+//! Builds one [`Run`] and simulates it. The module `judged` adds the judges.
 
 use super::abandon;
-use super::determinism::Checkpoints;
 use super::panics::{Panicked, contain};
-use super::progress::Progress;
-use squall_core::ids::Address;
 use squall_core::plan::Plan;
-use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{
-    Act, Backlog, Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stimulus, Stretch,
-};
-use squall_core::world::{End, View, World};
-use squall_judges::report::{
-    Assessment, Evidence, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, WriteAudit,
-};
-use squall_language::adapters;
-use std::num::NonZeroU64;
+use squall_core::trace::Observer;
+use squall_core::world::{End, World};
+use squall_language::adapters::{self, SharedSoftware};
+use squall_language::scenario::{self, Errors};
+use std::borrow::Cow;
 
-/// Options of a run besides its plan and seed.
-#[derive(Default)]
-pub struct Options {
-    /// Shows the progress.
-    pub progress: Option<Progress>,
-    /// Makes the run differ from its plan, to test the check of determinism.
-    pub disturbance: Option<Duration>,
-    /// Ends the run at this time, if that is before the plan's end.
-    pub until: Option<Time>,
-}
+/// Number of steps in which a run reports its progress.
+pub(super) const PROGRESS_STEPS: u64 = 200;
 
-impl Options {
-    /// Options for repeating the run without showing progress.
-    pub(crate) fn again(&self) -> Self {
-        Self { progress: None, disturbance: self.disturbance, until: self.until }
-    }
-}
-
-/// Runs a plan with a seed. After a panic the observer has seen all records up to it.
+/// Builds one run of a scenario. [`Run::judge`] simulates it.
 ///
-/// # Errors
-/// If the run panicked.
-pub fn simulate<O: Observer>(
-    plan: &Plan,
-    seed: u64,
-    observer: O,
-    options: &Options,
-) -> Result<End, Panicked> {
-    run(plan, (seed, true), observer, options)
+/// It borrows its observers only until then.
+#[must_use]
+pub struct Run<'plan, 'run> {
+    pub(super) plan: Cow<'plan, Plan>,
+    /// It stands beside the plan, so that runs without judges need no copy of that.
+    pub(super) seed: u64,
+    pub(super) until: Option<Time>,
+    pub(super) disturbance: Option<Duration>,
+    pub(super) observers: Vec<&'run mut dyn Observer>,
+    pub(super) is_one_of_many: bool,
+    on_progress: Option<&'run dyn Fn()>,
+    has_digest: bool,
 }
 
-pub(super) fn run<O: Observer>(
-    plan: &Plan,
-    seed_and_digest: (u64, bool),
-    observer: O,
-    options: &Options,
-) -> Result<End, Panicked> {
-    run_until_decided(plan, seed_and_digest, observer, options, &[], &mut |_, _| false)
-}
+impl<'plan, 'run> Run<'plan, 'run> {
+    /// The run of a plan, with the software and the seed that the plan names.
+    pub fn new(plan: &'plan Plan) -> Self {
+        Self::of_plan(Cow::Borrowed(plan))
+    }
 
-/// Ends a run at the first of the `checkpoints` at which its observer shows that it `is_decided`.
-pub(super) fn run_until_decided<O: Observer>(
-    plan: &Plan,
-    (seed, has_digest): (u64, bool),
-    observer: O,
-    options: &Options,
-    checkpoints: &[Time],
-    is_decided: &mut dyn FnMut(&O, Time) -> bool,
-) -> Result<End, Panicked> {
-    let ended = contain(|| {
-        let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, seed, observer);
-        if !has_digest {
-            world.skip_digest();
+    /// The run of a scenario's text with your software, whatever implementation the scenario names.
+    ///
+    /// # Errors
+    /// If the text is not a valid scenario, or asks for a feature that the software lacks.
+    ///
+    /// # Panics
+    /// If [`Software::lacks`](squall_core::replica::Software::lacks) names an unknown feature.
+    pub fn over(software: SharedSoftware, text: &str) -> Result<Self, Errors> {
+        let (plan, _warnings) = scenario::read_for(text, Some(adapters::hand_in(software)))?;
+        Ok(Self::of_plan(Cow::Owned(plan)))
+    }
+
+    fn of_plan(plan: Cow<'plan, Plan>) -> Self {
+        Self {
+            seed: plan.seed,
+            plan,
+            until: None,
+            disturbance: None,
+            observers: Vec::new(),
+            is_one_of_many: false,
+            on_progress: None,
+            has_digest: true,
         }
-        if let Some(delay) = options.disturbance {
-            world.disturb(delay);
+    }
+
+    /// Replaces the scenario's seed.
+    pub fn with_seed(self, seed: u64) -> Self {
+        Self { seed, ..self }
+    }
+
+    /// Ends the run at this time, if that is before the scenario's end.
+    pub fn until(self, end: impl Into<Option<Time>>) -> Self {
+        Self { until: end.into(), ..self }
+    }
+
+    /// Lets the run pass although it leaves a part of its scenario untested, because other seeds may test
+    /// that part.
+    pub fn one_of_many(self) -> Self {
+        Self { is_one_of_many: true, ..self }
+    }
+
+    /// Adds an observer beside the judges. It can't end the run, and sees none of the repetitions that a
+    /// report needs.
+    pub fn observed_by(mut self, observer: &'run mut dyn Observer) -> Self {
+        self.observers.push(observer);
+        self
+    }
+
+    /// Adds an observer, if there is one.
+    pub fn maybe_observed_by(self, observer: Option<&'run mut impl Observer>) -> Self {
+        match observer {
+            Some(observer) => self.observed_by(observer),
+            None => self,
         }
+    }
+
+    /// Calls `on_progress` after each of 200 equal parts of the simulated time.
+    pub fn with_progress(self, on_progress: &'run dyn Fn()) -> Self {
+        Self { on_progress: Some(on_progress), ..self }
+    }
+
+    /// Makes the run differ from its scenario by this delay, to test a check of determinism.
+    pub fn disturbed_by(self, delay: impl Into<Option<Duration>>) -> Self {
+        Self { disturbance: delay.into(), ..self }
+    }
+
+    /// Saves the time for the digest. The digest in the result then means nothing.
+    #[doc(hidden)]
+    pub fn without_digest(self) -> Self {
+        Self { has_digest: false, ..self }
+    }
+
+    /// Simulates the run without judges, for one observer that may end it. All such observers share one
+    /// compiled copy of the world.
+    ///
+    /// # Errors
+    /// If the run panicked. The observer has then seen all records up to the panic.
+    #[doc(hidden)]
+    pub fn watch(&self, observer: &mut dyn Observer) -> Result<End, Panicked> {
+        assert!(self.observers.is_empty(), "only a judged run has further observers");
+        self.simulate(observer, &[], &mut |_, _| false)
+    }
+
+    /// Simulates the run, and ends it at the first of the `checkpoints` at which the observer shows that it
+    /// `is_decided`.
+    pub(super) fn simulate<O: Observer>(
+        &self,
+        observer: O,
+        checkpoints: &[Time],
+        is_decided: &mut dyn FnMut(&O, Time) -> bool,
+    ) -> Result<End, Panicked> {
+        let plan = &*self.plan;
         let end = Time::ZERO + plan.duration;
-        let end = options.until.map_or(end, |until| until.min(end));
-        if let Some(progress) = &options.progress {
-            for step in 1..=Progress::STEPS {
-                world.run_until(Time::from_nanos(end.nanos() / Progress::STEPS * step));
-                progress.step();
+        let end = self.until.map_or(end, |until| until.min(end));
+
+        let ended = contain(|| {
+            let mut world = World::new(plan, adapters::of(plan.cluster.implementation), self.seed, observer);
+            if !self.has_digest {
+                world.skip_digest();
             }
-        }
-        let is_process = adapters::command_in(plan.cluster.implementation.name()).is_some();
-        let mut checkpoints = checkpoints.iter().copied().peekable();
-        abandon::run_in_slices(end, is_process, |time| {
-            while let Some(checkpoint) = checkpoints.next_if(|checkpoint| *checkpoint <= time) {
-                if !world.run_until(checkpoint) || is_decided(world.observer(), checkpoint) {
-                    return false;
+            if let Some(delay) = self.disturbance {
+                world.disturb(delay);
+            }
+
+            if let Some(on_progress) = self.on_progress {
+                for step in 1..=PROGRESS_STEPS {
+                    world.run_until(Time::from_nanos(end.nanos() / PROGRESS_STEPS * step));
+                    on_progress();
                 }
             }
-            world.run_until(time)
-        })?;
-        Some(world.finish())
-    });
-    ended.transpose().unwrap_or_else(|| abandon::unwind())
-}
 
-/// [`simulate`] for all observers but the judges: they share one compiled copy of the world.
-///
-/// # Errors
-/// If the run panicked.
-pub fn watch(
-    plan: &Plan,
-    seed: u64,
-    observer: &mut dyn Observer,
-    options: &Options,
-) -> Result<End, Panicked> {
-    simulate(plan, seed, observer, options)
-}
-
-/// [`watch`] with the plan's seed, for a run whose digest nobody reads.
-pub(crate) fn watch_without_digest(plan: &Plan, observer: &mut dyn Observer) -> Result<End, Panicked> {
-    run(plan, (plan.seed, false), observer, &Options::default())
-}
-
-/// Runs a plan and judges it. `others` observe the records too. Returns what a report needs to know about the
-/// end of the run.
-pub fn judge(
-    plan: &Plan,
-    judges: &mut Judges,
-    others: &mut [&mut dyn Observer],
-    options: &Options,
-) -> Outcome {
-    outcome(plan, run_with_judges(plan, true, judges, others, options), options)
-}
-
-/// Runs a plan for the judges and `others`. Judges that are alone have their own, faster copy of the world.
-pub(super) fn run_with_judges(
-    plan: &Plan,
-    has_digest: bool,
-    judges: &mut Judges,
-    others: &mut [&mut dyn Observer],
-    options: &Options,
-) -> Result<End, Panicked> {
-    if !others.is_empty() {
-        run(
-            plan,
-            (plan.seed, has_digest),
-            &mut Both { judges, others, others_may_end: false } as &mut dyn Observer,
-            options,
-        )
-    } else if cfg!(debug_assertions) {
-        // Such a build makes no records in place, so a second copy of the world would only take time to
-        // compile.
-        run(plan, (plan.seed, has_digest), judges as &mut dyn Observer, options)
-    } else {
-        run(plan, (plan.seed, has_digest), judges, options)
+            let is_process = adapters::command_in(plan.cluster.implementation.name()).is_some();
+            let mut checkpoints = checkpoints.iter().copied().peekable();
+            abandon::run_in_slices(end, is_process, |time| {
+                while let Some(checkpoint) = checkpoints.next_if(|checkpoint| *checkpoint <= time) {
+                    if !world.run_until(checkpoint) || is_decided(world.observer(), checkpoint) {
+                        return false;
+                    }
+                }
+                world.run_until(time)
+            })?;
+            Some(world.finish())
+        });
+        ended.transpose().unwrap_or_else(|| abandon::unwind())
     }
-}
-
-/// What a report needs to know about the end of a run.
-pub(crate) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Options) -> Outcome {
-    let cut = options.until.is_some_and(|until| until < Time::ZERO + plan.duration);
-    match ended {
-        Ok(End { digest, events, time, livelock, waiting, .. }) => {
-            let most = plan.events.map(NonZeroU64::get).filter(|most| events >= *most);
-            let livelock = livelock.then(|| most.map_or(Livelock::Instant, Livelock::Events));
-            Outcome { digest, end: time, events, livelock, cut, waiting, ..Outcome::default() }
-        }
-        Err(Panicked { message }) => {
-            // A second run gives the time and the digest up to the panic.
-            let mut again = Checkpoints::default();
-            let _ = watch(plan, plan.seed, &mut again, &options.again());
-            Outcome {
-                digest: again.digest(),
-                end: again.time(),
-                panicked: Some(message),
-                cut,
-                ..Outcome::default()
-            }
-        }
-    }
-}
-
-/// The acknowledged writes that a run with these options lost. If there may be any and its judges have not
-/// counted them, the run is made once more.
-pub(super) fn lost_writes(
-    plan: &Plan,
-    run: &Assessment,
-    judges: &Judges,
-    options: &Options,
-) -> Option<LostWrites> {
-    if let Some(audit) = judges.audit() {
-        return audit.lost(judges.view());
-    }
-    if run.nondeterminism.is_some() || !run.may_have_lost_writes() {
-        return None;
-    }
-    let mut audit = WriteAudit::new(plan, run.counters.records);
-    // If the world panics, the records up to the panic still count.
-    let _ = watch(plan, plan.seed, &mut audit, &options.again());
-    audit.lost(judges.view())
-}
-
-/// The last records before the first violation that these judges saw in a run with these options; none if
-/// they saw none. The run is made once more, up to there.
-pub fn evidence(plan: &Plan, judges: &Judges, options: &Options) -> Option<Evidence> {
-    let mut kept = LastRecords::up_to(judges.first_violation()?);
-    // If the world panics, the records up to the panic still count.
-    let _ = watch(plan, plan.seed, &mut kept, &options.again());
-    kept.into_evidence()
-}
-
-/// The judges and other observers.
-pub(super) struct Both<'a, 'o> {
-    pub(super) judges: &'a mut Judges,
-    pub(super) others: &'a mut [&'o mut dyn Observer],
-    /// Whether the run ends as soon as one of the others is done.
-    pub(super) others_may_end: bool,
-}
-
-impl Observer for Both<'_, '_> {
-    fn begins(&mut self, software: &dyn Software) {
-        self.judges.begins(software);
-        for observer in &mut *self.others {
-            observer.begins(software);
-        }
-    }
-
-    fn observe(&mut self, record: &Record) {
-        self.judges.observe(record);
-        for observer in &mut *self.others {
-            observer.observe(record);
-        }
-    }
-
-    fn backlog(&mut self, time: Time, backlog: Backlog) {
-        self.judges.backlog(time, backlog);
-        for observer in &mut *self.others {
-            observer.backlog(time, backlog);
-        }
-    }
-
-    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
-        self.judges.stimulated(time, at, stimulus);
-        for observer in &mut *self.others {
-            observer.stimulated(time, at, stimulus);
-        }
-    }
-
-    fn acted(&mut self, act: Act, from: Address, to: Address) {
-        self.judges.acted(act, from, to);
-        for observer in &mut *self.others {
-            observer.acted(act, from, to);
-        }
-    }
-
-    fn hindered(&mut self, hindrance: &Hindrance) {
-        self.judges.hindered(hindrance);
-        for observer in &mut *self.others {
-            observer.hindered(hindrance);
-        }
-    }
-
-    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        self.judges.payload(software, kind, payload);
-        for observer in &mut *self.others {
-            observer.payload(software, kind, payload);
-        }
-    }
-
-    fn noted(&mut self, note: &Note<'_>) {
-        self.judges.noted(note);
-        for observer in &mut *self.others {
-            observer.noted(note);
-        }
-    }
-
-    fn is_done(&self) -> bool {
-        self.judges.is_done()
-            || (self.others_may_end && self.others.iter().any(|observer| observer.is_done()))
-    }
-}
-
-/// The state of a run at some time.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Look {
-    /// The nodes, the leader and the links.
-    pub view: View,
-    /// The faults that are active.
-    pub faults: Vec<FaultSpan>,
-    /// Whether safety was violated and the plan does not expect that.
-    pub violated: bool,
-}
-
-/// Runs a plan until everything at `time` has happened, and returns its state.
-///
-/// # Errors
-/// If the run panicked before.
-pub fn look(plan: &Plan, time: Time, judges: &mut Judges) -> Result<Look, Panicked> {
-    let mut view = contain(|| {
-        let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, plan.seed, &mut *judges as &mut dyn Observer);
-        world.run_until((time + Duration::from_nanos(1)).min(Time::ZERO + plan.duration));
-        world.view()
-    })?;
-    view.leader = judges.metrics().effective_leader().map(|(leader, _)| leader);
-    let mut faults = judges.metrics().faults();
-    faults.retain(|fault| fault.from_ns.is_some() && fault.to_ns.is_none());
-    Ok(Look { view, faults, violated: judges.accuse() })
-}
-
-/// Runs a plan and returns at most `most` records of a stretch that pass the filter.
-pub fn excerpt(plan: &Plan, stretch: Stretch, focus: Focus, most: usize, options: &Options) -> Excerpt {
-    let mut focused = Focused::new(focus, Excerpt::new(stretch, most));
-    // If the run panics, the records up to then are still there.
-    let _ = watch(plan, plan.seed, &mut focused, &options.again());
-    focused.into_observer()
 }

@@ -1,5 +1,6 @@
 //! Shows the progress of runs on standard error.
 
+use super::one::PROGRESS_STEPS;
 use indicatif::{HumanCount, HumanDuration, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 use std::io::{IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -30,13 +31,10 @@ impl Progress {
         IS_PLAIN.store(true, Ordering::Relaxed);
     }
 
-    /// Number of steps of a run.
-    pub const STEPS: u64 = 200;
-
     /// A bar for one run.
     pub fn of_run(name: &str) -> Self {
         let template = "{prefix:.30} {wide_bar} {percent:>3} % of simulated time{left}";
-        let progress = Self::new(Self::STEPS, "parts of the simulated time", template);
+        let progress = Self::new(PROGRESS_STEPS, "parts of the simulated time", template);
         progress.bar.set_prefix(name.to_owned());
         progress
     }

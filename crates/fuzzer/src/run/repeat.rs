@@ -1,10 +1,10 @@
 //! Makes runs twice, to check that the software under test is deterministic.
 
 use super::determinism::{ADVICE, Difference};
-use super::judged::Run;
-use super::one::{Options, watch};
+use super::message_kinds::kind_name_in;
+use super::one::Run;
 use crate::shrink::signature::{Failure, Signature};
-use squall_core::plan::{Implementation, Plan};
+use squall_core::plan::Implementation;
 use squall_core::trace::{Observer, Record};
 use squall_judges::report::{Assessment, Judges, RunVerdict};
 use std::sync::mpsc::{SyncSender, sync_channel};
@@ -18,33 +18,36 @@ const MOST_EVENTS: u64 = 1_000_000;
 /// Number of records that are handed over at a time.
 const BATCH: usize = 1_000;
 
+/// Builds a run anew each time, on any thread.
+type MakeRun<'plan> = dyn Fn() -> Run<'plan, 'plan> + Sync + 'plan;
+
 /// Whether a run that passes is repeated. `number` is its place among the runs of a call.
 pub const fn is_repeated(number: u64, seed: u64) -> bool {
     number == 0 || seed.is_multiple_of(EVERY)
 }
 
 /// Repeats a run if it has failed, or if `is_chosen`. If the second run differs, the verdict is
-/// nondeterminism, because no other verdict is reliable then. `options` is called for each run.
+/// nondeterminism, because no other verdict is reliable then. `again` builds each further run.
 ///
 /// A run of Squall's own Raft that passes is not repeated: Squall's tests show that it is deterministic.
 pub fn repeat(
     mut report: Assessment,
-    plan: &Plan,
     (is_chosen, fail_fast): (bool, bool),
-    options: &(dyn Fn() -> Options + Sync),
+    again: &MakeRun<'_>,
 ) -> Assessment {
     let has_failed = Failure::of(&report).is_some();
-    if !has_failed && (!is_chosen || is_deterministic(plan, &options())) {
+    if !has_failed && (!is_chosen || is_deterministic(&again())) {
         return report;
     }
     let is_same = || {
-        let judges = Judges::new(plan).stopping_at_violation(fail_fast);
-        Run::new(plan).with_options(&options()).judge_with(judges).outcome.digest == report.digest
+        let run = again();
+        let judges = Judges::new(&run.plan).stopping_at_violation(fail_fast);
+        run.judge_with(judges).outcome.digest == report.digest
     };
     let difference = if has_failed || report.events <= MOST_EVENTS {
-        (!is_same()).then(|| first_difference(plan, u64::MAX, options))
+        (!is_same()).then(|| first_difference(u64::MAX, again))
     } else {
-        first_difference(plan, MOST_EVENTS, options).map(Some)
+        first_difference(MOST_EVENTS, again).map(Some)
     };
     if let Some(difference) = difference {
         let shown = difference.map_or_else(
@@ -69,20 +72,20 @@ pub(crate) fn keep_own_violation(first: Assessment, again: &mut Assessment) {
     }
 }
 
-/// Whether the runs of this plan are known to be deterministic.
-pub(crate) fn is_deterministic(plan: &Plan, options: &Options) -> bool {
-    plan.cluster.implementation == Implementation::Squall && options.disturbance.is_none()
+/// Whether a run is known to be deterministic.
+pub(crate) fn is_deterministic(run: &Run<'_, '_>) -> bool {
+    run.plan.cluster.implementation == Implementation::Squall && run.disturbance.is_none()
 }
 
 /// The first difference of two new runs within `most` records; `None` if there is none.
-fn first_difference(plan: &Plan, most: u64, options: &(dyn Fn() -> Options + Sync)) -> Option<Difference> {
+fn first_difference(most: u64, again: &MakeRun<'_>) -> Option<Difference> {
     std::thread::scope(|scope| {
         let [mut ours, mut theirs] = [(); 2].map(|()| {
             let (out, records) = sync_channel(1);
             scope.spawn(move || {
                 let mut handed = Handed { out: Some(out), records: Vec::new() };
                 // A panic only ends the records here.
-                let _ = watch(plan, plan.seed, &mut handed, &options());
+                let _ = again().watch(&mut handed);
                 handed.hand_over();
             });
             records.into_iter().flatten()
@@ -91,11 +94,9 @@ fn first_difference(plan: &Plan, most: u64, options: &(dyn Fn() -> Options + Syn
         let pairs = (0..most).map(|_| (ours.next(), theirs.next()));
         let (ours, theirs) =
             pairs.take_while(|pair| *pair != (None, None)).find(|(one, other)| one != other)?;
-        let line = |record: Record| {
-            record.line(&|kind| {
-                super::message_kinds::kind_name_in(plan.cluster.implementation, kind).to_owned()
-            })
-        };
+
+        let implementation = again().plan.cluster.implementation;
+        let line = |record: Record| record.line(&|kind| kind_name_in(implementation, kind).to_owned());
         Some(Difference { ours: ours.map(line), theirs: theirs.map(line) })
     })
 }

@@ -10,8 +10,7 @@
 //! presumes. Then the protocol keeps its features.
 
 use super::findings::judged_attempt;
-use super::judged::Run;
-use super::one::{Options, watch};
+use super::one::Run;
 use crate::shrink::likeness::{Causes, Likeness, Probe};
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Signature;
@@ -162,7 +161,7 @@ struct Runs<'a> {
 impl Runs<'_> {
     fn causes(&mut self, likeness: &Likeness) -> Causes {
         let mut probe = Probe::new(self.plan, likeness.period());
-        let end = watch(self.plan, self.plan.seed, &mut probe, &Options::default());
+        let end = Run::new(self.plan).watch(&mut probe);
         self.events += end.map_or(0, |end| end.events);
         probe.finish()
     }

@@ -1,11 +1,12 @@
 //! Makes one trial of a study. The module `study` says what is measured.
 
+use super::both::Both;
 use super::judged::JudgedRun;
-use super::one::{Both, Options, run, run_with_judges};
+use super::one::Run;
 use super::panics::Panicked;
 use crate::study::{Measured, Watch, WatchedRun};
 use squall_core::check::{Check, Property, Verdict};
-use squall_core::plan::{Cell, Measure, Plan};
+use squall_core::plan::{Cell, Measure};
 use squall_core::time::Duration;
 use squall_core::trace::Observer;
 use squall_judges::report::{Judges, Part, RunVerdict};
@@ -16,7 +17,7 @@ use squall_judges::report::{Judges, Part, RunVerdict};
 /// If the run panicked.
 pub fn watched_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
     let mut observer = Watch::new(&cell.plan, cell.measure);
-    let end = run(&cell.plan, (seed, false), &mut observer as &mut dyn Observer, &Options::default())?;
+    let end = Run::new(&cell.plan).with_seed(seed).without_digest().watch(&mut observer)?;
     Ok(observer.finish(end))
 }
 
@@ -26,18 +27,17 @@ pub fn watched_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
 /// If the run broke off with a panic. A panic of a node is a verdict.
 pub fn judged_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
     let mut judges = Judges::new(&cell.plan).without_causes();
-    let (plan, options) = (|| Plan { seed, ..cell.plan.clone() }, Options::default());
+    let mut run = Run::new(&cell.plan).with_seed(seed).without_digest();
 
     if cell.measure == Measure::Availability {
-        let plan = plan();
-        let end = run_with_judges(&plan, false, &mut judges, &mut [], &options)?;
+        let end = run.show_to(&mut judges)?;
         let is_panic = |check: &Check| {
             check.name == Property::SoundImplementation.name()
                 && matches!(check.verdict, Verdict::Violated(_))
         };
         let panicked = judges.violations() > 0 && judges.verdicts().iter().any(is_panic);
 
-        let run = JudgedRun::new(&plan, judges, Ok(end.clone()), &options);
+        let run = run.seen_by(judges, Ok(end.clone()));
         let (verdict, broken_rule) = safety(&run);
         let measured = Measured::Availability(Box::new(run.judges.into_metrics()));
         return Ok(WatchedRun { measured, end, panicked, verdict, broken_rule });
@@ -45,7 +45,7 @@ pub fn judged_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
 
     let mut watch = Watch::new(&cell.plan, cell.measure);
     let mut both = Both { judges: &mut judges, others: &mut [&mut watch], others_may_end: true };
-    let end = run(&cell.plan, (seed, false), &mut both as &mut dyn Observer, &options)?;
+    let end = run.watch(&mut both)?;
 
     // A report would take longer than such a short run, so it is made only where there is something to judge.
     let is_clean = |check: &Check| matches!(check.verdict, Verdict::Held(_) | Verdict::Vacuous);
@@ -53,8 +53,7 @@ pub fn judged_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
         return Ok(watch.finish(end));
     }
     let until = watch.is_done().then(|| end.time + Duration::from_nanos(1));
-    let (verdict, broken_rule) =
-        safety(&JudgedRun::new(&plan(), judges, Ok(end.clone()), &Options { until, ..options }));
+    let (verdict, broken_rule) = safety(&run.until(until).seen_by(judges, Ok(end.clone())));
     Ok(WatchedRun { verdict, broken_rule, ..watch.finish(end) })
 }
 

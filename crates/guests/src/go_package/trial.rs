@@ -10,7 +10,7 @@ use crate::software::Guest;
 use squall_core::replica::{EffectCheck, Topic};
 use squall_core::time::Duration;
 use squall_core::trace::{Body, Note, Observer, Record};
-use squall_fuzzer::runner::{Options, Progress, watch};
+use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::format::wrap;
 use squall_language::adapters;
 
@@ -268,7 +268,7 @@ impl Seen {
         plan.cluster.implementation = implementation;
 
         let mut seen = Self::default();
-        if let Err(broken_off) = watch(&plan, seconds, &mut seen, &Options::default()) {
+        if let Err(broken_off) = Run::new(&plan).with_seed(seconds).watch(&mut seen) {
             if broken_off.message.starts_with(EffectCheck::UNSUPPORTED) {
                 return Err(broken_off.message);
             }

@@ -17,7 +17,7 @@ use squall_core::replica::{Role, Software, Topic};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Loss, Note, Observer, Record, digest};
 use squall_fuzzer::fuzz::{self, Resolver, Signature};
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner;
 use squall_judges::report::RunVerdict;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -227,8 +227,7 @@ pub(super) fn run(plan: &Plan, judging: Judging, is_detailed: bool) -> Result<Ru
         run: Run::new(plan.clone()),
     };
 
-    let end =
-        runner::watch(plan, plan.seed, &mut watch, &Options::default()).map_err(|panic| panic.message)?;
+    let end = runner::Run::new(plan).watch(&mut watch).map_err(|panic| panic.message)?;
 
     // No later record prompts a look at the last step, or at a deadline that passed in silence.
     watch.judge();

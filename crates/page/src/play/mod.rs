@@ -20,7 +20,7 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Implementation, Integrity, Lanes, Plan, Start, Target};
 use squall_core::replica::{Bug, ReadBy};
 use squall_fuzzer::runner::Run;
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::Report;
 use squall_language::{adapters, scenario};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
@@ -254,7 +254,7 @@ fn without_module(plan: &Plan) -> String {
 fn record(plan: &Plan, mut recorder: Recorder, examiner: &mut Examiner) -> Result<(Report, Sheet), String> {
     let most = plan.events.map_or(limits::EVENTS, |own| own.get().min(limits::EVENTS));
     let plan = &Plan { events: NonZeroU64::new(most), ..plan.clone() };
-    let run = Run::new(plan).observed_by(&mut recorder).observed_by(examiner).judge_with(Judges::new(plan));
+    let run = Run::new(plan).observed_by(&mut recorder).observed_by(examiner).one_of_many().judge();
     if run.outcome.events >= limits::EVENTS || recorder.has_overflowed() {
         return Err(limits::too_many_events());
     }

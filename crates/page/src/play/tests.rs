@@ -2,7 +2,7 @@ use super::*;
 use serde_json::{Value, json};
 use squall_core::rng::{Stream, below};
 use squall_core::trace::Record;
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::Run;
 
 const MILLISECOND: u64 = 1_000_000;
 
@@ -34,7 +34,7 @@ fn plan_of(answer: &Value) -> Plan {
 
 fn records(answer: &Value) -> Vec<Record> {
     let (plan, mut records) = (plan_of(answer), Vec::new());
-    runner::watch(&plan, plan.seed, &mut records, &Options::default()).expect("no panic");
+    Run::new(&plan).watch(&mut records).expect("no panic");
     records
 }
 
@@ -71,7 +71,7 @@ fn a_leader_that_gets_past_the_point_of_a_lesson_does_not_solve_it() {
         [(1, "900 hand_over 3"), (7, "900 time_out 3"), (7, "1 time_out 3, 900 hand_over 3")]
     {
         let answer = play(Some(lesson), edits);
-        let report = runner::report(&plan_of(&answer));
+        let report = Run::new(&plan_of(&answer)).one_of_many().judge().report();
         assert!(report.leaderships.iter().any(|reign| reign.leader.0 == 3), "{edits}");
         assert_eq!(answer["solved"], Value::Null, "{edits}");
     }
@@ -134,7 +134,11 @@ fn random_edits_give_an_error_or_a_file_with_the_digest_of_the_page() {
             });
             let answer = ask(&json!({ "scenario": scenario, "edit": edit }));
             if answer["error"].is_null() {
-                assert_eq!(answer["digest"], runner::report(&plan_of(&answer)).digest.to_string(), "{edit}");
+                assert_eq!(
+                    answer["digest"],
+                    Run::new(&plan_of(&answer)).judge().assess().digest.to_string(),
+                    "{edit}"
+                );
                 scenario = answer["scenario"].clone();
                 made.insert(action);
             }

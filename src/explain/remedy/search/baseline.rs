@@ -45,7 +45,7 @@ impl Baseline {
     pub(super) fn new(original: &Plan, number: u64, thinning: Option<Thinning>) -> Self {
         let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
         let loaded = with_load(plan.clone(), thinning);
-        let run = Run::new(&loaded).without_digest().judge_with(Judges::new(&loaded));
+        let run = Run::new(&loaded).without_digest().one_of_many().judge();
         let assessed = run.assess();
         let trial = trial_of_variant(&plan, &loaded, &assessed, &run.judges);
         let report = Report::assemble(&loaded, &run.judges, &run.outcome, assessed, Inquiries::default());

@@ -13,7 +13,7 @@ use crate::explain::remedy::{Measure, Remedy};
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_fuzzer::failure_modes::{Row, Testbed};
-use squall_fuzzer::runner::report;
+use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, Edit};
 
 /// The settings in which the plan of a remedy differs from the plan that it was proposed for, or edits of
@@ -161,7 +161,7 @@ fn proposed_for(rows: &[&Row], testbed: &Testbed) -> Vec<FileChange> {
     let mut changes: Vec<FileChange> = Vec::new();
     for row in rows {
         let plan = row.beginning_of_worst_run(testbed, testbed);
-        let report = report(&plan);
+        let report = Run::new(&plan).one_of_many().judge().report();
         let safeguards = if is_unsafe(row) { safeguard_remedies(&plan, &report) } else { Vec::new() };
 
         for remedy in remedies(&plan, &report, &usual_faults(&[&report])) {

@@ -4,6 +4,7 @@
 //! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
 
 use super::calm_rest::CalmRest;
+use crate::run::one::Run;
 
 use crate::failure_modes::cluster::capacity::is_near_capacity;
 use crate::failure_modes::cluster::demand::Demand;
@@ -45,7 +46,7 @@ impl DrawnRun {
         checkpoints.dedup();
 
         let (mut looks, mut decided) = (Vec::new(), None);
-        let mut run = JudgedRun::until_decided(&self.plan, &checkpoints, |judges, now| {
+        let mut run = Run::new(&self.plan).judge_until_decided(&checkpoints, |judges, now| {
             let leader = judges.metrics().effective_leader();
             looks.push(Look {
                 at: now,

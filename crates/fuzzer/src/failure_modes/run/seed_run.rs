@@ -1,6 +1,7 @@
 //! Makes the run of a seed.
 
 use super::all_clients::RunFigures;
+use crate::run::one::Run;
 
 use super::impact::Finished;
 use super::observation::{Observation, RunResult};
@@ -10,7 +11,6 @@ use crate::failure_modes::draw::drawn_run::{DrawnRun, STAGES, Stage};
 use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::draw::thin_load::RunRequest;
 use crate::failure_modes::modes::row_id::RowId;
-use crate::run::one::Options;
 use crate::run::repeat;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
@@ -61,9 +61,8 @@ fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Assessment, Observation) {
     let (mut report, run) = drawn.run_until_decided(drawn.earliest_end());
     let end = Time::ZERO + report.simulated;
     if repeat::is_repeated(drawn.plan.seed, drawn.plan.seed) {
-        let until = run.until();
-        report =
-            repeat::repeat(report, &drawn.plan, (true, false), &|| Options { until, ..Options::default() });
+        let until = run.until;
+        report = repeat::repeat(report, (true, false), &|| Run::new(&drawn.plan).until(until));
     }
 
     let metrics = run.judges.metrics();

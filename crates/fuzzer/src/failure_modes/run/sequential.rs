@@ -4,7 +4,7 @@
 //! costs them one operation. A sequential caller can do nothing else meanwhile.
 
 use crate::failure_modes::draw::drawn_run::DrawnRun;
-use crate::run::judged::Run;
+use crate::run::one::Run;
 use squall_core::plan::{Arrival, Clients, Mix, Plan};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::Judges;

@@ -1,0 +1,33 @@
+//! What a hunt finds out with one seed.
+
+use super::unjudged::Unjudged;
+use squall_core::plan::Plan;
+use squall_judges::report::{Assessment, Coverage, Feature, Judges, Point};
+use squall_language::adapters::Unexpressed;
+
+/// A random run.
+#[non_exhaustive]
+pub struct RandomRun {
+    /// Its plan. If it was learned, it may have the seed of the run that it varies.
+    pub plan: Plan,
+    /// Its report. If the run failed, the plan as a scenario gives the same run. One that passed may have
+    /// ended before its plan does.
+    pub report: Assessment,
+    /// What was drawn, but the implementation does not support.
+    pub left_out: Vec<Unexpressed>,
+    /// Its coverage, if recorded.
+    pub coverage: Option<Coverage>,
+    /// The points of coverage that show which features took effect, and those that its duty reached.
+    pub effects: Vec<Point>,
+    /// The checks whose premises did not hold.
+    pub unjudged: Vec<Unjudged>,
+}
+
+impl RandomRun {
+    /// A run that these judges have seen. Nothing is left out of it yet.
+    pub(super) fn new(plan: Plan, report: Assessment, judges: &Judges, coverage: Option<Coverage>) -> Self {
+        let effects = Feature::points_of(&plan, judges, &report);
+        let unjudged = Unjudged::by(judges, &plan);
+        Self { plan, report, left_out: Vec::new(), coverage, effects, unjudged }
+    }
+}
