@@ -6,11 +6,12 @@ use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
+use crate::cli::output::Printout;
 use crate::experiment::{Runner, run_trial};
 use crate::explain::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
 use crate::explain::remedy::rollout::deployable::in_terms_of_system;
 use crate::explain::remedy::{Setting, Stalls, USUAL_STALLS};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::text;
 use crate::system::files;
 use crate::system::files::create_folder;
@@ -147,10 +148,10 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
     let subject = subject(scenario);
     let document = Document { file: &file, deployment: None, advice: Some(&advice), host };
     print_and_write(arguments, output, |form, layout| match form {
-        Form::Text => advice.render(&subject, arguments.all, layout),
-        Form::Markdown => advice.markdown(&subject),
-        Form::Html => advice.html(&subject),
-        Form::Json => answer::with_verdict(versioned(&document), Status::Held) + "\n",
+        Form::Text => Printout::Text(advice.render(&subject, arguments.all, layout)),
+        Form::Markdown => Printout::Text(advice.markdown(&subject)),
+        Form::Html => Printout::Text(advice.html(&subject)),
+        Form::Json => Printout::Json(answer::with_verdict(JsonDocument::new(&document), Status::Held)),
     })
 }
 
@@ -189,10 +190,10 @@ fn advise_for_system(
     let document =
         Document { file: &scenario.name(), deployment: Some(&deployment), advice: advice.as_ref(), host };
     print_and_write(arguments, output, |form, layout| match form {
-        Form::Text => deployment.render(&subject, layout),
-        Form::Markdown => deployment.markdown(&subject),
-        Form::Html => deployment.html(&subject),
-        Form::Json => answer::with_verdict(versioned(&document), Status::Held) + "\n",
+        Form::Text => Printout::Text(deployment.render(&subject, layout)),
+        Form::Markdown => Printout::Text(deployment.markdown(&subject)),
+        Form::Html => Printout::Text(deployment.html(&subject)),
+        Form::Json => Printout::Json(answer::with_verdict(JsonDocument::new(&document), Status::Held)),
     })
 }
 
@@ -216,12 +217,12 @@ fn print_first_answer(timers: Setting, scenario: &Scenario, arguments: &Argument
 fn print_and_write(
     arguments: &Arguments,
     output: &Output,
-    render: impl Fn(Form, &text::Form<'_>) -> String,
+    render: impl Fn(Form, &text::Form<'_>) -> Printout,
 ) -> Result<(), Failure> {
     let form = arguments.printed.form;
-    output.print_as(form, render(form, &output.form()))?;
+    output.print_out(render(form, &output.form()))?;
     if let Some(out) = &arguments.out {
-        Form::write_all(out, FILE_STEM, render)?;
+        Form::write_all(out, FILE_STEM, |form, layout| render(form, layout).into())?;
     }
     Ok(())
 }

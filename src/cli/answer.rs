@@ -7,7 +7,8 @@
 
 use super::Status;
 use super::output::write_out;
-use crate::render::json::{self, versioned, with_key};
+use crate::render::json;
+use crate::render::json_document::JsonDocument;
 use anstream::ColorChoice;
 use serde::Serialize;
 use std::ffi::OsString;
@@ -17,44 +18,48 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 pub(super) const NO_HISTORY: &str = "no history";
 
 struct Answer {
-    /// The document, or the part of it that is not printed yet.
-    unprinted: Option<String>,
+    document: Option<JsonDocument>,
+    /// Whether the document has been printed up to its latest run.
+    has_printed_runs: bool,
     /// The errors as they were printed, without colour.
     errors: Vec<String>,
     is_concluded: bool,
 }
 
 static ANSWER: Mutex<Answer> =
-    Mutex::new(Answer { unprinted: None, errors: Vec::new(), is_concluded: false });
+    Mutex::new(Answer { document: None, has_printed_runs: false, errors: Vec::new(), is_concluded: false });
 
 fn answer() -> MutexGuard<'static, Answer> {
     ANSWER.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Takes the document, or the rest of it after [`print_runs`].
-pub(super) fn give(document: String) {
-    answer().unprinted = Some(document);
+/// Takes the document. After [`print_run`] it has to be a document of runs, and its own runs are left out.
+pub(super) fn give(document: JsonDocument) {
+    answer().document = Some(document);
 }
 
 /// Takes the content of the document.
 pub(super) fn give_content(content: &impl Serialize) {
-    give(versioned(content));
+    give(JsonDocument::new(content));
 }
 
 /// Takes the document of a command that judges something other than runs. Any status but `Held` has its word
-/// in [`verdict`].
-pub(super) fn give_judged(document: String, status: Status) {
-    give(if status == Status::Held { with_key(&document, "verdict", "pass") } else { document });
+/// in [`with_verdict`].
+pub(super) fn give_judged(document: JsonDocument, status: Status) {
+    give(if status == Status::Held { document.with("verdict", &"pass") } else { document });
 }
 
-/// Prints the beginning of a document of runs, or further runs. All of them may not fit into memory.
-pub(super) fn print_runs(part: &str) -> anyhow::Result<()> {
+/// Prints the next [`element`](json::element) of a document of runs. All of them may not fit into memory.
+pub(super) fn print_run(element: &str) -> anyhow::Result<()> {
     let mut answer = answer();
     if answer.is_concluded {
         return Ok(());
     }
-    answer.unprinted.get_or_insert_with(|| json::END_AFTER_RUNS.into());
-    print(part)
+
+    answer.document.get_or_insert_with(|| JsonDocument::of_runs(&[]));
+    let is_first = !std::mem::replace(&mut answer.has_printed_runs, true);
+    let before = if is_first { JsonDocument::text_before_runs() } else { ",".into() };
+    print(&(before + element))
 }
 
 /// Adds an error to the document's `error`.
@@ -75,38 +80,31 @@ pub(super) fn conclude(status: Status) -> anyhow::Result<()> {
     }
 
     let owes_error = !answer.errors.is_empty() && asks_for_json(std::env::args_os());
-    let empty = || owes_error.then(|| versioned(&serde_json::Map::new()));
-    let Some(document) = answer.unprinted.take().or_else(empty) else { return Ok(()) };
+    let document = answer.document.take().or_else(|| owes_error.then(JsonDocument::empty));
+    let Some(mut document) = document.map(|document| with_verdict(document, status)) else { return Ok(()) };
 
-    let mut document = with_verdict(document, status);
     if !answer.errors.is_empty() {
-        document = with_key(&document, "error", answer.errors.join("\n\n"));
+        document = document.with("error", &answer.errors.join("\n\n"));
     }
-    print(&format!("{}\n", document.trim_end()))
+    print(&if answer.has_printed_runs { document.text_after_runs() } else { document.to_string() })
 }
 
-/// The document of a command that ends with this status.
-pub(super) fn with_verdict(document: String, status: Status) -> String {
-    match verdict(status, json::text_of_key(&document, "verdict")) {
-        Some(verdict) => with_key(&document, "verdict", verdict),
-        None => document,
-    }
-}
-
-/// The verdict that goes with an exit code; none if the command's `own` verdict stands.
-fn verdict(status: Status, own: Option<&str>) -> Option<&'static str> {
-    match (status, own) {
-        (Status::BadInput, Some(NO_HISTORY)) => None,
-        (Status::BadInput, _) => Some("invalid"),
-        (Status::Failed, _) => Some(json::INCOMPLETE),
-        (Status::Nondeterministic, _) => Some("nondeterminism"),
-        (_, Some(_)) => None,
+/// The document of a command that ends with this status. Its own verdict stands unless the status
+/// contradicts it.
+pub(super) fn with_verdict(document: JsonDocument, status: Status) -> JsonDocument {
+    let verdict = match status {
+        Status::BadInput if document.says("verdict", NO_HISTORY) => return document,
+        Status::BadInput => "invalid",
+        Status::Failed => json::INCOMPLETE,
+        Status::Nondeterministic => "nondeterminism",
+        _ if document.has("verdict") => return document,
         // A report on a broken cluster must not read as a pass.
-        (Status::Held, None) => Some("done"),
-        (Status::Vacuous, None) => Some("vacuous"),
-        (Status::Liveness, None) => Some("regression"),
-        (Status::Unsafe, None) => Some("missed"),
-    }
+        Status::Held => "done",
+        Status::Vacuous => "vacuous",
+        Status::Liveness => "regression",
+        Status::Unsafe => "missed",
+    };
+    document.with("verdict", &verdict)
 }
 
 /// Whether a command line asks for JSON. It may be one that can't be parsed.

@@ -5,7 +5,7 @@ use super::inputs::{beside, language_of, text_of, understand};
 use super::options::Printed;
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::problems::Told;
 use crate::run::catalogue::names::ANY;
 use crate::run::catalogue::patterns::expand;
@@ -100,7 +100,7 @@ fn document(paths: &[PathBuf], whose: Whose, output: &Output) -> Status {
     for file in &files {
         file.errors.iter().for_each(|error| answer::note_error(&error.in_one_line(&file.file)));
     }
-    answer::give_judged(versioned(&Files { files }), status);
+    answer::give_judged(JsonDocument::new(&Files { files }), status);
     status
 }
 

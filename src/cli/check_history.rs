@@ -3,7 +3,7 @@
 use super::numbers::whole;
 use super::options::Printed;
 use super::{Failure, Output, Status, answer};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::problems;
 use crate::run::check_history::{Keys, Otherwise, Stated, word};
 use serde::Serialize;
@@ -141,7 +141,7 @@ impl Arguments {
 }
 
 /// The JSON document about a file.
-fn document(file: &str, verdict: &str, rest: &impl Serialize) -> String {
+fn document(file: &str, verdict: &str, rest: &impl Serialize) -> JsonDocument {
     #[derive(Serialize)]
     struct Document<'a, T> {
         file: &'a str,
@@ -149,7 +149,7 @@ fn document(file: &str, verdict: &str, rest: &impl Serialize) -> String {
         #[serde(flatten)]
         rest: &'a T,
     }
-    versioned(&Document { file, verdict, rest })
+    JsonDocument::new(&Document { file, verdict, rest })
 }
 
 /// Why a file can't be read as a history, as text and for the JSON document.

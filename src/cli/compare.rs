@@ -5,8 +5,9 @@ use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
+use crate::cli::output::Printout;
 use crate::compare::implementations::{self, Work};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::{html, markdown, text};
 use crate::system::files;
 use crate::system::files::create_folder;
@@ -85,16 +86,16 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     };
 
     let render = |form, layout: &text::Form<'_>| match form {
-        Form::Text => comparison.text(layout),
-        Form::Markdown => markdown::page_of(&comparison.title(), &comparison.blocks()),
-        Form::Html => html::page_of(&comparison.title(), &comparison.blocks()),
-        Form::Json => answer::with_verdict(versioned(&comparison), status) + "\n",
+        Form::Text => Printout::Text(comparison.text(layout)),
+        Form::Markdown => Printout::Text(markdown::page_of(&comparison.title(), &comparison.blocks())),
+        Form::Html => Printout::Text(html::page_of(&comparison.title(), &comparison.blocks())),
+        Form::Json => Printout::Json(answer::with_verdict(JsonDocument::new(&comparison), status)),
     };
     if let Some(out) = &arguments.out {
-        Form::write_all(out, "comparison", render)?;
+        Form::write_all(out, "comparison", |form, layout| render(form, layout).into())?;
     }
     let form = arguments.printed.form;
-    output.print_as(form, render(form, &output.form()))?;
+    output.print_out(render(form, &output.form()))?;
 
     if let Some(interruption) = comparison.interruption() {
         output.diagnose(&interruption);

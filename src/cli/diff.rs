@@ -6,7 +6,7 @@ use super::{Failure, Output, Status, answer};
 use crate::compare::diff::{Difference, Document};
 use crate::experiment::Runner;
 use crate::fuzz::failure_modes::{Gate, SavedTable};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
 use crate::system::files;
@@ -122,7 +122,7 @@ fn diff_tables(
         }
         Form::Markdown => output.print(markdown::page_of(&title, &blocks))?,
         Form::Html => output.print(html::page_of(&title, &blocks))?,
-        Form::Json => answer::give_judged(versioned(&difference), status),
+        Form::Json => answer::give_judged(JsonDocument::new(&difference), status),
     }
     Ok(status)
 }

@@ -7,7 +7,7 @@ use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
 use crate::fuzz::gallery::bugs_report::{self, APART, Effort};
 use crate::fuzz::gallery::{Exhibit, GALLERY, OutagesReport, RaceReport, Verdict};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
 use squall_language::scenario::nearest;
@@ -120,7 +120,10 @@ fn bugs(
 
     let status = status(verdicts.iter().all(Verdict::caught));
     if arguments.printed.is_json() {
-        answer::give_judged(versioned(&bugs_report::Document::new(&verdicts, profile.name, effort)), status);
+        answer::give_judged(
+            JsonDocument::new(&bugs_report::Document::new(&verdicts, profile.name, effort)),
+            status,
+        );
     } else {
         output.print(bugs_report::table(&verdicts, name, effort, &output.form()))?;
     }
@@ -142,7 +145,7 @@ fn race(
 
     let status = status(report.are_all_caught());
     if arguments.printed.is_json() {
-        answer::give_judged(versioned(&report), status);
+        answer::give_judged(JsonDocument::new(&report), status);
     } else {
         output.print(report.table(&output.form()))?;
     }

@@ -1,9 +1,9 @@
 //! Standard output and standard error.
 
-use super::options::Form as Printed;
 use super::what_if::Set;
 use super::{Color, Failure, Status, answer};
 use crate::render::ci::{Annotations, as_text};
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
 use crate::system::files::seal::sealed;
 use crate::system::files::uses::Files;
@@ -32,6 +32,22 @@ const WIDTHS: (usize, usize) = (80, 120);
 /// Why a command is incomplete if it made all runs, but something else failed, such as writing a file.
 pub(super) const AN_ERROR: &str = "see the error";
 
+/// A result in the form that the user has asked for.
+pub(super) enum Printout {
+    /// Plain text, Markdown or HTML.
+    Text(String),
+    Json(JsonDocument),
+}
+
+impl From<Printout> for String {
+    fn from(printout: Printout) -> Self {
+        match printout {
+            Printout::Text(text) => text,
+            Printout::Json(document) => document.to_string(),
+        }
+    }
+}
+
 impl Output {
     pub(super) fn new(color: Color, set: Set) -> Self {
         let choice = match color {
@@ -50,12 +66,12 @@ impl Output {
         write_out(&as_text(&text.to_string()), self.choice)
     }
 
-    /// Prints a result that has this form. JSON is printed when the command ends.
-    pub(super) fn print_as(&self, form: Printed, text: String) -> anyhow::Result<()> {
-        if form != Printed::Json {
-            return self.print(text);
+    /// Prints a result. JSON is printed when the command ends.
+    pub(super) fn print_out(&self, printout: Printout) -> anyhow::Result<()> {
+        match printout {
+            Printout::Text(text) => return self.print(text),
+            Printout::Json(document) => answer::give(document),
         }
-        answer::give(text);
         Ok(())
     }
 

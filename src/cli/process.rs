@@ -2,6 +2,7 @@
 
 use super::Status;
 use super::ending::end;
+use squall_core::replica::GivenUp;
 use squall_language::adapters::SharedSoftware;
 
 /// Starts a command of the shell as software. Only an argument of the command line may get here.
@@ -39,9 +40,9 @@ pub(super) fn start(_command: &str) -> SharedSoftware {
 }
 
 /// Ends the command because an adapter has reported an impossible effect.
-pub(super) fn refuse_adapter(message: &str) -> ! {
+pub(super) fn refuse_adapter(message: &str, given_up: &GivenUp) -> ! {
     // An adapter that gives up knows best what helps.
-    if message.contains(squall_core::replica::EffectCheck::UNSUPPORTED) {
+    if matches!(given_up, GivenUp::Unsupported(..)) {
         end(message, Status::BadInput);
     }
 

@@ -187,7 +187,7 @@ fn serves(calm: &Plan, first_leader: Time, rate: f64, seconds: f64) -> Option<bo
     }
 
     let run = Run::new(&probe).without_digest().judge();
-    if run.outcome.is_at_limit() {
+    if run.outcome.ending.limit().is_some() {
         return None;
     }
     let mut as_one_group = probe.clone();

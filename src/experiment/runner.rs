@@ -191,7 +191,7 @@ impl Runner {
             let (trial, report, _) = run_variant(Judges::new(&variant).without_causes(), original, &variant);
 
             // The figures of a part of a run can't be compared with those of whole ones.
-            match report.stop_at_limit().and_then(|stop| stop.lines().next()) {
+            match report.ending.limit() {
                 Some(stop) => Err(anyhow::anyhow!("a run with seed {seed} {stop}")),
                 None => Ok(trial),
             }

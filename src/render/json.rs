@@ -3,127 +3,37 @@
 //! Only `host` depends on the machine. Times and durations are integers in nanoseconds; seeds are strings,
 //! since not every JSON reader keeps 64 bits.
 
-use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
 use super::elections;
+use super::json_document::{JsonDocument, indented};
 use super::over_time_json::OverTime;
 use super::replication;
 use super::service_json::Service;
 use crate::experiment::{Comparable, Recovery};
 use serde::Serialize;
-use serde_json::Value;
 use squall_core::check::{Check, Verdict};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::{
     Candidacy, Cause, Counters, Effect, Election, Evidence, Excuse, Expected, FaultSpan, Group, GroupService,
-    Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode, OneBreaker, Outage,
-    Point, Reached, Report, RunVerdict, StandstillSums, Summary, Utilisation,
+    Host, Inbox, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode, OneBreaker, Outage, Point, Reached,
+    Report, RunVerdict, StandstillSums, Summary, Utilisation,
 };
 use std::collections::BTreeMap;
-
-/// The format of all documents, and the version of Squall that writes them.
-const FORMAT: u32 = 1;
-const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// The `verdict` of a document whose command has not done all that was asked for.
 pub(crate) const INCOMPLETE: &str = "incomplete";
 
 /// The document with these reports.
-pub fn document(reports: &[Report], host: &Host) -> String {
+pub(crate) fn document(reports: &[Report], host: &Host) -> JsonDocument {
     let runs: Vec<String> = reports.iter().map(element).collect();
     let verdict = reports.iter().map(|report| report.verdict).max().unwrap_or(RunVerdict::Vacuous);
-    with_key(&format!("{}{}{}", opening(), runs.join(","), closing(&[], None, host)), "verdict", verdict)
+    JsonDocument::of_runs(&runs).with("host", host).with("verdict", &verdict)
 }
 
-/// The document about one run.
-pub(crate) fn document_of_run(report: &Report, host: &Host) -> String {
-    let document = format!("{}{}{}", opening(), element(report), closing(&[], None, host));
-    with_key(&document, "verdict", report.verdict)
-}
-
-/// Marks a document as Squall's, so that a later output may replace it.
-const GENERATOR: &str = "Squall";
-
-/// The document up to its first run. Runs are separated by commas.
-pub fn opening() -> String {
-    format!(
-        "{{\n  \"format\": {FORMAT},\n  \"version\": \"{VERSION}\",\n  \"generator\": \"{GENERATOR}\",\n  \"runs\": ["
-    )
-}
-
-/// One run of the document.
+/// One run of a document, beginning with a line break.
 pub fn element(report: &Report) -> String {
-    format!("\n{}", indented(&run(report), "    "))
-}
-
-/// The document after its last run, with scenarios that were not run and how far an interrupted command came.
-pub fn closing(not_run: &[NotRun], interrupted: Option<Interruption>, host: &Host) -> String {
-    closing_with::<()>(not_run, &[], interrupted, host)
-}
-
-/// The same, with the inputs that are invalid.
-pub(crate) fn closing_with<T: Serialize>(
-    not_run: &[NotRun],
-    invalid: &[T],
-    interrupted: Option<Interruption>,
-    host: &Host,
-) -> String {
-    let part = |name: &str, text: &str| format!(",\n  \"{name}\": {}", text.trim_start());
-    let interrupted = interrupted.map_or(String::new(), |it| part("interrupted", &indented(&it, "  ")));
-    let not_run = if not_run.is_empty() { String::new() } else { part("not_run", &indented(&not_run, "  ")) };
-    let invalid = if invalid.is_empty() { String::new() } else { part("invalid", &indented(&invalid, "  ")) };
-    format!("\n  ]{not_run}{invalid}{interrupted}{}\n}}", part("host", &indented(host, "  ")))
-}
-
-/// The least that makes a whole document of the [`opening`] and some runs.
-pub(crate) const END_AFTER_RUNS: &str = "\n  ]\n}";
-
-/// Sets a key at the top of a document to a text. The document may lack its beginning.
-///
-/// Parsing the document would sort its keys. But all documents are [`indented`], so a key at the top begins
-/// a line with two spaces, and a text ends in that line.
-pub(crate) fn with_key(document: &str, key: &str, text: impl Serialize) -> String {
-    let (start, text) = (start_of_key(key), indented(&text, "  "));
-    let text = text.trim_start();
-    let Some((before, rest)) = document.split_once(&start) else {
-        let open = document.trim_end().strip_suffix("\n}").expect("a document is an object with keys");
-        return format!("{open},{start}{text}\n}}");
-    };
-
-    let old = rest.lines().next().unwrap_or_default().trim_end_matches(',');
-    format!("{before}{start}{text}{}", &rest[old.len()..])
-}
-
-/// The text of a key at the top of a document, as it is written between its quotes.
-pub(crate) fn text_of_key<'a>(document: &'a str, key: &str) -> Option<&'a str> {
-    let (_, rest) = document.split_once(&start_of_key(key))?;
-    rest.lines().next()?.trim_end_matches(',').strip_prefix('"')?.strip_suffix('"')
-}
-
-fn start_of_key(key: &str) -> String {
-    format!("\n  \"{key}\": ")
-}
-
-/// A JSON document that begins with the number of its format and the version of Squall.
-pub(crate) fn versioned(content: &impl Serialize) -> String {
-    #[derive(Serialize)]
-    struct Document<'a, T> {
-        format: u32,
-        version: &'static str,
-        generator: &'static str,
-        #[serde(flatten)]
-        content: &'a T,
-    }
-    indented(&Document { format: FORMAT, version: VERSION, generator: GENERATOR, content }, "")
-}
-
-/// The same for an object of `json!`, whose keys are sorted, those among them.
-pub(crate) fn versioned_sorted(mut object: Value) -> String {
-    object["format"] = FORMAT.into();
-    object["version"] = VERSION.into();
-    object["generator"] = GENERATOR.into();
-    indented(&object, "") + "\n"
+    format!("\n    {}", indented(&run(report), "    "))
 }
 
 /// Points of coverage by their groups.
@@ -131,18 +41,6 @@ pub(crate) fn by_group(points: impl IntoIterator<Item = Point>) -> BTreeMap<Grou
     let mut groups: BTreeMap<Group, Vec<Point>> = BTreeMap::new();
     points.into_iter().for_each(|point| groups.entry(point.group()).or_default().push(point));
     groups
-}
-
-/// Data as JSON, each line indented by `by`.
-pub(crate) fn indented(data: &impl Serialize, by: &str) -> String {
-    // No value spans lines: line breaks in texts are escaped.
-    let text = serde_json::to_string_pretty(data).expect("keys are strings, and nothing else can fail");
-    indent_lines(&text, by)
-}
-
-fn indent_lines(text: &str, by: &str) -> String {
-    let lines: Vec<String> = text.lines().map(|line| format!("{by}{line}")).collect();
-    lines.join("\n")
 }
 
 #[derive(Serialize)]
@@ -168,7 +66,7 @@ struct Run<'a> {
     /// Why a run that passed could not have failed by liveness; left out if it could.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness_not_judged: Option<&'a str>,
-    panicked: Option<&'a str>,
+    panicked: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     nondeterminism: Option<&'a str>,
     parameters: BTreeMap<&'static str, &'a str>,
@@ -396,7 +294,7 @@ fn run(report: &Report) -> Run<'_> {
         lacking: report.lacking.as_deref(),
         untested: report.untested.iter().map(|untested| untested.why.as_str()).collect(),
         liveness_not_judged: report.liveness_not_judged(),
-        panicked: report.panicked.as_deref(),
+        panicked: report.ending.message(),
         nondeterminism: report.nondeterminism.as_deref(),
         parameters: report.parameters.iter().map(|(name, text)| (*name, text.as_str())).collect(),
         checks: report.checks.iter().map(|check| checked(check, report)).collect(),

@@ -12,6 +12,7 @@ mod elections;
 pub(crate) mod figures;
 pub mod html;
 pub mod json;
+pub(crate) mod json_document;
 pub(crate) mod links;
 mod load;
 pub mod markdown;

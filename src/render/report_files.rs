@@ -1,6 +1,7 @@
 //! Writes the reports of scenarios into a folder, each in all its forms.
 
 use super::batch::{NotRun, SideBySide, not_run};
+use super::json_document::JsonDocument;
 use super::links::{Links, sibling};
 use super::page::Block;
 use super::page::{FILED, kind_name};
@@ -26,7 +27,7 @@ pub(crate) fn write_run_report(
     report: &Report,
     page: String,
 ) -> anyhow::Result<()> {
-    let document = json::document_of_run(report, &Host::default()) + "\n";
+    let document = json::document(std::slice::from_ref(report), &Host::default()).to_string();
     let picture = html::picture(report).map(|picture| ("svg", picture));
     let links = Links {
         page: Some(sibling(name, run_page::FORM)),
@@ -52,7 +53,7 @@ pub(crate) fn write_not_run(
     let all = std::slice::from_ref(skipped);
     let forms = [
         ("txt", not_run(all, implementation, &FILED)),
-        ("json", json::opening() + &json::closing(all, None, &Host::default()) + "\n"),
+        ("json", JsonDocument::of_runs(&[]).with("not_run", &all).with("host", &Host::default()).to_string()),
         ("md", markdown::render_not_run(skipped, implementation)),
         ("html", html::render_not_run(skipped, implementation)),
     ];
@@ -65,7 +66,7 @@ pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::
     let url = picture.as_ref().map(|_| sibling(name, "svg"));
     let mut forms = vec![
         ("txt", batch.render(&FILED, false)),
-        ("json", batch.document() + "\n"),
+        ("json", batch.document().to_string()),
         ("md", markdown::render_batch_linked(batch, &kind_name, url.as_deref())),
         ("html", html::render_batch(batch, &kind_name)),
     ];
@@ -95,17 +96,15 @@ pub(crate) fn write_comparison(
     sides: &SideBySide,
     is_complete: bool,
 ) -> anyhow::Result<()> {
-    let document = |document: String| {
-        let document =
-            if is_complete { document } else { json::with_key(&document, "verdict", json::INCOMPLETE) };
-        ("json", document + "\n")
+    let document = |document: JsonDocument| {
+        ("json", document.with_some("verdict", (!is_complete).then_some(json::INCOMPLETE)).to_string())
     };
     let mut forms = vec![("md", markdown::page_of(title, blocks)), ("html", html::page_of(title, blocks))];
     if let Some(pairwise) = sides.pairwise_report() {
-        forms.push(document(json::versioned(&pairwise)));
+        forms.push(document(JsonDocument::new(&pairwise)));
         forms.extend(pairwise.picture().map(|picture| ("svg", picture)));
     } else if let Some(sweep) = &sides.sweep {
-        forms.push(document(json::versioned(sweep)));
+        forms.push(document(JsonDocument::new(sweep)));
         forms.extend(sweep.picture().map(|picture| ("svg", picture)));
     }
     Ok(together::write_together(folder, name, &together::marked(forms))?)

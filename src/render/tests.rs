@@ -20,7 +20,8 @@ use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, FaultSource, Loss, Outcome as Returned, Rejection, StopReason};
 use squall_judges::report::{
-    Assessment, Election, Host, Inquiries, Judges, LastRecords, Metrics, Outcome, Report, RunVerdict, Window,
+    Assessment, Election, Ending, Host, Inquiries, Judges, LastRecords, Livelock, Metrics, Outcome, Report,
+    RunVerdict, Window,
 };
 
 fn measured(s: &Script, voters: u32) -> Metrics {
@@ -198,14 +199,10 @@ fn the_verdict_is_the_gravest() {
     assert_eq!(report(&s, 3, at(2000)).verdict, RunVerdict::Pass);
     assert_eq!(report(&two_leaders(), 3, at(2000)).verdict, RunVerdict::Safety);
     let plan = plan(3);
-    let stuck = Outcome {
-        livelock: Some(squall_judges::report::Livelock::Instant),
-        end: at(10),
-        ..Outcome::default()
-    };
+    let stuck = Outcome { ending: Ending::Livelock(Livelock::Instant), end: at(10), ..Outcome::default() };
     assert_eq!(Report::new(&plan, &led().play(Judges::new(&plan)), &stuck).verdict, RunVerdict::Livelock);
     let panicked =
-        Outcome { panicked: Some("index out of bounds".into()), end: at(10), ..Outcome::default() };
+        Outcome { ending: Ending::Panicked("index out of bounds".into()), end: at(10), ..Outcome::default() };
     let broken = Report::new(&plan, &led().play(Judges::new(&plan)), &panicked);
     assert_eq!(broken.verdict, RunVerdict::Panicked);
     assert!(shown(&broken, 80, false).contains("A node panicked\n  index out of bounds\n"));

@@ -32,7 +32,9 @@ use squall_core::property::Property;
 use squall_core::time::Time;
 use squall_core::trace::{Digest, FaultSource, Record};
 use squall_judges::report::format::{count, counted, folded, moment, rounded, short, wrap};
-use squall_judges::report::{DATA_SAFETY, Excuse, Host, Report, RunVerdict, with_other};
+use squall_judges::report::{
+    BelowLimit, DATA_SAFETY, Ending, Excuse, Host, Limit, Report, RunVerdict, with_other,
+};
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
@@ -246,10 +248,10 @@ impl Page<'_> {
 
     /// Why a run ended early, or differed when repeated.
     fn broke_off(&mut self, report: &Report) {
-        if report.stop_at_limit().is_some() {
+        if report.ending.limit().is_some() {
             self.stop_at_limit(report, "run");
-        } else if let Some(why) = &report.panicked {
-            let is_unsupported = why.starts_with(squall_core::replica::EffectCheck::UNSUPPORTED);
+        } else if let Some(why) = report.ending.failure() {
+            let is_unsupported = matches!(report.ending, Ending::Unsupported(_));
             self.alert(BAD, if is_unsupported { "The run broke off" } else { "A node panicked" }, "");
             self.paragraph(why, Style::new());
         }
@@ -266,19 +268,16 @@ impl Page<'_> {
 
     /// Why a run stopped at a limit, if it did, and a command that stays below the limit.
     pub(crate) fn stop_at_limit(&mut self, report: &Report, subcommand: &str) {
-        let Some((why, options)) = report.stop_at_limit().and_then(|stop| stop.rsplit_once('\n')) else {
-            return;
-        };
-        let (when, what) = why.split_once(": ").unwrap_or((why, ""));
-        self.alert(ODD, &format!("The run {when}"), "");
+        let Ending::AtLimit(Limit { at, what, way_out }) = &report.ending else { return };
+        self.alert(ODD, &format!("The run stopped at a limit at {}", moment(*at)), "");
         self.paragraph(&format!("{what}. The rest of the run is not tested."), ODD);
 
         // Only `run` can end early.
-        let subcommand = if options.starts_with("--until") { "run" } else { subcommand };
+        let subcommand = if matches!(way_out, BelowLimit::Until(_)) { "run" } else { subcommand };
         let command = report.command(subcommand).map_or(String::new(), |command| command + " ");
         let what = if command.is_empty() { "With this option it" } else { "This run" };
         self.paragraph(&format!("{what} should stay below the limit:"), Style::new());
-        let line = format!("  {command}{options}");
+        let line = format!("  {command}{way_out}");
         self.add_as(Block::Lines(vec![(false, line.clone())]), &format!("{line}\n"));
     }
 
@@ -316,7 +315,7 @@ impl Page<'_> {
 
     /// Notes on the verdict.
     fn notes(&mut self, report: &Report) {
-        if report.cut && report.stop_at_limit().is_none() {
+        if report.cut && report.ending.limit().is_none() {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
         }

@@ -64,7 +64,7 @@ pub fn shipped(name: &str) -> Plan {
 /// The report on a run of a plan with a seed.
 pub fn report(plan: &Plan, seed: u64) -> Report {
     let run = Run::new(plan).with_seed(seed).judge();
-    assert_eq!(run.outcome.panicked, None);
+    assert_eq!(run.outcome.ending.message(), None);
     Report::new(plan, &run.judges, &run.outcome)
 }
 

@@ -347,7 +347,7 @@ fn an_impossible_effect_names_time_node_and_index() {
         let report = Run::new(&plan).judge().assess();
         let told =
             format!("at {} the adapter reported an impossible effect of n1: it {what}", report.simulated);
-        assert!(report.panicked.as_ref().is_some_and(|why| why.starts_with(&told)), "{:?}", report.panicked);
+        assert!(report.ending.failure().is_some_and(|why| why.starts_with(&told)), "{:?}", report.ending);
     }
 }
 

@@ -184,7 +184,7 @@ fn operations_that_waited_for_a_session_may_all_be_given_up_once_it_opens() {
             backoff: (attempts: 1, after_silence: true), breaker: (window: 1, cool_down: "1s"),
         ))"#,
     );
-    assert_eq!(report_of(&impatient).panicked, None);
+    assert_eq!(report_of(&impatient).ending.message(), None);
 }
 
 #[test]

@@ -171,7 +171,7 @@ fn seeds(implementation: Implementation, column: u64) -> std::ops::Range<u64> {
 
 fn run_as_expected(plan: &Plan, seed: u64, seen: &mut Seen) {
     let run = Run::new(plan).with_seed(seed).observed_by(seen).judge();
-    assert_eq!(run.outcome.panicked, None);
+    assert_eq!(run.outcome.ending.message(), None);
 
     let expectations = run.assess().expectations;
     assert!(!expectations.is_empty(), "{} expects nothing", plan.name);

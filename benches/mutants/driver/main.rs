@@ -51,7 +51,7 @@ fn main() -> ExitCode {
 fn hunt(seeds: u64, seconds: u64) -> ExitCode {
     let text = scenario::shipped::profile("default").expect("it comes with Squall");
     let (profile, _) = scenario::read_profile(text).expect("it is valid");
-    let mut hunt = Hunt::new(&profile, Strategy::Learning);
+    let hunt = Hunt::new(&profile, Strategy::Learning);
 
     let began = Instant::now();
     let pulse = Pulse::of_this_thread();

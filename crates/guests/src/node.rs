@@ -11,10 +11,9 @@ use crate::work_budget::{Budget, MOST_FUEL};
 use squall::cli::{are_waits_wanted, report_waits};
 use squall_core::ids::{NodeId, WriteId};
 use squall_core::replica::{
-    Boot, Effect, EffectCheck, Effects, Input, Members, Order, Replica, Topic, Unrecoverable,
+    Boot, Effect, EffectCheck, Effects, GivenUp, Input, Members, Order, Replica, Topic, Unrecoverable,
 };
 use squall_core::time::LocalTime;
-use squall_judges::report::Outcome;
 use std::cell::RefCell;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};
@@ -83,7 +82,7 @@ impl Node {
                 Ok(node)
             }
             Err(Wrong::Impossible(why)) => EffectCheck::break_off(node.id, &why),
-            Err(Wrong::Unsupported(what)) => EffectCheck::give_up(node.id, &what),
+            Err(Wrong::Unsupported(what)) => GivenUp::Unsupported(node.id, what).unwind(),
             Ok(()) => Ok(node),
         }
     }
@@ -196,7 +195,7 @@ impl Node {
         out.clear();
         out.deadline = None;
         if let Some(what) = self.excess(message).filter(|_| self.loaded.about.is_unadapted) {
-            std::panic::resume_unwind(Box::new(format!("{}: {} {what}", Outcome::AT_LIMIT, self.id)));
+            GivenUp::AtLimit(self.id, what).unwind();
         }
         if message.starts_with(&self.budget.out_of_fuel()) {
             out.note(Topic::Remark, crate::work_budget::OUT_OF_FUEL);
@@ -260,7 +259,7 @@ impl Replica for Node {
         match self.take(out) {
             Err(Wrong::Unrecoverable(what) | Wrong::Failed(what)) => self.end(&what, out),
             Err(Wrong::Impossible(why)) => EffectCheck::break_off(self.id, &why),
-            Err(Wrong::Unsupported(what)) => EffectCheck::give_up(self.id, &what),
+            Err(Wrong::Unsupported(what)) => GivenUp::Unsupported(self.id, what).unwind(),
             Ok(()) if input == Input::Wake && !shuts_down && is_due_again(now, out) => {
                 EffectCheck::break_off(self.id, EffectCheck::DUE_AGAIN)
             }

@@ -135,7 +135,7 @@ impl Head<'_> {
         // The lab has its own verdict, and its own command to repeat a run. A run that keeps these rules may
         // still have missed one of its deadlines, so it must not look like a pass.
         let has_other_trouble = matches!(report.verdict, RunVerdict::Expectation | RunVerdict::Livelock)
-            || report.panicked.is_some();
+            || report.ending.has_broken_off();
         if has_other_trouble {
             self.reason = self.reason.as_deref().map(in_lab_terms);
         } else {

@@ -13,6 +13,7 @@ use super::options::{Chosen, Form, Jobs, OptionGroups, Printed, bound, noting};
 use super::output::AN_ERROR;
 use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
+use crate::cli::output::Printout;
 use crate::fuzz::campaign::results_file::{NotOpened, ResultsFile};
 use crate::fuzz::campaign::scheduler::{self, Share};
 use crate::fuzz::campaign::{
@@ -372,13 +373,13 @@ pub(super) fn print_findings(
     if let Some(note) = findings.note_on_other_version() {
         output.diagnose(&note);
     }
-    let text = match form {
-        Form::Text => findings.text(&output.form(), detail),
-        Form::Markdown => findings.markdown(),
-        Form::Html => findings.page()?,
-        Form::Json => findings.document(host),
+    let printout = match form {
+        Form::Text => Printout::Text(findings.text(&output.form(), detail)),
+        Form::Markdown => Printout::Text(findings.markdown()),
+        Form::Html => Printout::Text(findings.page()?),
+        Form::Json => Printout::Json(findings.document(host)),
     };
-    output.print_as(form, text)
+    output.print_out(printout)
 }
 
 /// The note on software with its own timers, with the way to another bound.

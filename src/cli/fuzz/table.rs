@@ -3,12 +3,12 @@
 use super::forecast::Pace;
 use crate::cli::numbers::between;
 use crate::cli::options::Form;
-use crate::cli::output::AN_ERROR;
+use crate::cli::output::{AN_ERROR, Printout};
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
 use crate::fuzz::failure_modes::{Baseline, SavedTable, TableReport};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::markdown;
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
@@ -196,12 +196,12 @@ impl Report<'_> {
         let write = |extension, text: &str| path(extension).and_then(|path| write_file(&path, text).err());
         let json = |answer: &TableReport<'_>| {
             let status = if answer.incomplete.is_some() { status.worst(Status::Failed) } else { status };
-            answer::with_verdict(versioned(answer), status) + "\n"
+            answer::with_verdict(JsonDocument::new(answer), status)
         };
 
         troubles.extend(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
         withhold_pass(answer, &troubles);
-        troubles.extend(write("json", &json(answer)));
+        troubles.extend(write("json", &json(answer).to_string()));
         if self.form == Form::Text {
             troubles.extend(output.print(answer.opening(&output.form(), self.detail)).err());
         }
@@ -212,7 +212,7 @@ impl Report<'_> {
                 note.iter().for_each(|note| output.diagnose(note));
             });
             troubles.extend(self.folder.and_then(|folder| answer.write_plan(folder, &output.files).err()));
-            troubles.extend(write("json", &json(answer)));
+            troubles.extend(write("json", &json(answer).to_string()));
         }
 
         let (title, _) = answer.blocks();
@@ -239,13 +239,13 @@ impl Report<'_> {
         withhold_pass(answer, &troubles);
 
         let (title, blocks) = answer.blocks();
-        let text = match self.form {
-            Form::Text => answer.closing(page.as_deref(), &output.form(), self.detail),
-            Form::Markdown => markdown::page_of(&title, &blocks),
-            Form::Html => answer.content(&title).render(&runs, &RunLinks::default()),
-            Form::Json => json(answer),
+        let printout = match self.form {
+            Form::Text => Printout::Text(answer.closing(page.as_deref(), &output.form(), self.detail)),
+            Form::Markdown => Printout::Text(markdown::page_of(&title, &blocks)),
+            Form::Html => Printout::Text(answer.content(&title).render(&runs, &RunLinks::default())),
+            Form::Json => Printout::Json(json(answer)),
         };
-        troubles.extend(output.print_as(self.form, text).err());
+        troubles.extend(output.print_out(printout).err());
         answer.saved.iter().for_each(|saved| output.diagnose(saved));
         troubles
     }

@@ -4,12 +4,12 @@ use super::Arguments;
 use super::scenario::{refuse_unfit_options, refuse_untestable};
 use super::table_runs::TableRuns;
 use crate::cli::options::Form;
-use crate::cli::output::AN_ERROR;
+use crate::cli::output::{AN_ERROR, Printout};
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::Seeds;
 use crate::fuzz::failure_modes::{TableReport, Variants, follow_up};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::Detail;
 use crate::render::{html, markdown};
 use crate::run::scenario_runs::Scenario;
@@ -65,13 +65,17 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     troubles.extend(files::write_file(&page, &html::page_of(&title, &blocks)).err());
     variants.undone = variants.undone.or((!troubles.is_empty()).then_some(AN_ERROR));
 
-    let text = match arguments.printed.form {
-        Form::Text => variants.text(&page, &output.form(), Detail::of_flags(arguments.quiet, arguments.full)),
-        Form::Markdown => markdown::page_of(&title, &blocks),
-        Form::Html => html::page_of(&title, &blocks),
-        Form::Json => answer::with_verdict(versioned(&variants), status) + "\n",
+    let printout = match arguments.printed.form {
+        Form::Text => Printout::Text(variants.text(
+            &page,
+            &output.form(),
+            Detail::of_flags(arguments.quiet, arguments.full),
+        )),
+        Form::Markdown => Printout::Text(markdown::page_of(&title, &blocks)),
+        Form::Html => Printout::Text(html::page_of(&title, &blocks)),
+        Form::Json => Printout::Json(answer::with_verdict(JsonDocument::new(&variants), status)),
     };
-    troubles.extend(output.print_as(arguments.printed.form, text).err());
+    troubles.extend(output.print_out(printout).err());
     Ok(output.settle(status, &troubles))
 }
 

@@ -7,9 +7,10 @@ use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::batch::Batch;
 use crate::experiment::ranking::MOST_COMPARED;
 use crate::render::batch::ShortSummary;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{Block, ODD, Page, kind_name};
 use crate::render::report_files::{register_comparison, write_comparison};
-use crate::render::{batch, html, json, markdown, text, verdict_words};
+use crate::render::{batch, html, markdown, text, verdict_words};
 use crate::run::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::system::files;
 use crate::system::stopwatch::Stopwatch;
@@ -121,8 +122,7 @@ impl<'a> Printer<'a> {
         }
 
         if let Some(element) = &ran.element {
-            let before = if number == 0 { json::opening() } else { ",".into() };
-            self.write(|| answer::print_runs(&(before + element)));
+            self.write(|| answer::print_run(element));
         }
         let has_failed = ran.figures.failed();
         let (annotations, scenario) = (&self.output.annotations, ran.scenario);
@@ -167,20 +167,7 @@ impl<'a> Printer<'a> {
         self.results.end(&self.output.annotations);
 
         if self.arguments.is_json() {
-            let Work { not_run, invalid, .. } = self.work;
-            let before = if self.results.total.runs == 0 { json::opening() } else { String::new() };
-            let closing = json::closing_with(not_run, invalid, self.results.interruption(), host);
-            let mut document = before + &closing;
-            if !self.json_summaries.is_empty() {
-                document = json::with_key(&document, "summaries", &self.json_summaries);
-            }
-            if let Some(comparison) = self.results.side_by_side.pairwise_report() {
-                document = json::with_key(&document, "comparison", comparison);
-            }
-            if let Some(sweep) = &self.results.side_by_side.sweep {
-                document = json::with_key(&document, "sweep", sweep);
-            }
-            answer::give(json::with_key(&document, "verdict", self.results.total.verdict));
+            answer::give(self.document(host));
         } else if self.arguments.is_page() {
             self.print_page();
         } else if self.work.count() > 0 {
@@ -189,6 +176,21 @@ impl<'a> Printer<'a> {
             self.section(&last_lines);
         }
         self.results
+    }
+
+    /// The JSON document without its runs, which have been printed.
+    fn document(&self, host: &Host) -> JsonDocument {
+        let Work { not_run, invalid, .. } = self.work;
+        let sides = &self.results.side_by_side;
+        JsonDocument::of_runs(&[])
+            .with_some("not_run", (!not_run.is_empty()).then_some(not_run))
+            .with_some("invalid", (!invalid.is_empty()).then_some(invalid))
+            .with_some("interrupted", self.results.interruption())
+            .with("host", host)
+            .with_some("summaries", (!self.json_summaries.is_empty()).then_some(&self.json_summaries))
+            .with_some("comparison", sides.pairwise_report())
+            .with_some("sweep", sides.sweep.as_ref())
+            .with("verdict", &self.results.total.verdict)
     }
 
     /// Writes the files of the comparison, if there is one.

@@ -2,7 +2,7 @@
 
 use super::{Arguments, begin_report, focus};
 use crate::cli::options::Form;
-use crate::cli::output::AN_ERROR;
+use crate::cli::output::{AN_ERROR, Printout};
 use crate::cli::{Failure, Output, Status};
 use crate::experiment::batch::{Figures, idle_effects};
 use crate::explain::explanation::likelihood;
@@ -166,7 +166,7 @@ fn print_rest(
             let verdict = output.form().styled(ODD, &verdict_words(report.verdict, undone));
             output.print(format_args!("verdict: {verdict}\ndigest: {}\n", report.digest))
         }
-        Form::Json => output.print_as(Form::Json, json::document_of_run(report, host)),
+        Form::Json => output.print_out(Printout::Json(json::document(std::slice::from_ref(report), host))),
         Form::Markdown => output.print(markdown::render(report, &kind_name, &Links::default(), undone)),
         Form::Html => output.print(html::render(report, &kind_name, &Links::default(), undone)),
     }

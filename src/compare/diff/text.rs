@@ -6,7 +6,7 @@ use super::values::LEGEND;
 use crate::experiment::metric::FAILED_CALLS;
 use crate::experiment::{Change, FEWEST, Ruling, Yardstick};
 use crate::render::code_spans::as_code;
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use anstyle::Style;
 use serde::Serialize;
@@ -33,7 +33,7 @@ impl Difference {
     }
 
     /// The difference as a JSON document.
-    pub(crate) fn document(&self, [old, new]: [&str; 2]) -> String {
+    pub(crate) fn document(&self, [old, new]: [&str; 2]) -> JsonDocument {
         #[derive(Serialize)]
         struct Document<'a> {
             old: &'a str,
@@ -47,7 +47,7 @@ impl Difference {
         }
 
         let scenarios = || self.scenarios.iter();
-        versioned(&Document {
+        JsonDocument::new(&Document {
             old,
             new,
             regressed: self.regressed(),

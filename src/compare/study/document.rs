@@ -3,7 +3,7 @@
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Figures, PERCENTILES, Results};
 use super::summary::{opening, summary};
-use crate::render::json::versioned;
+use crate::render::json_document::JsonDocument;
 use crate::render::markdown::{blocks, literal, prose, table_with};
 use crate::render::page::capitalised;
 use crate::render::times::short_mean;
@@ -14,7 +14,7 @@ use squall_judges::report::{Host, RunVerdict};
 
 /// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single
 /// trials, for each cell and quantity; null where a trial did not show it.
-pub(crate) fn json(results: &Results, host: Option<&Host>) -> String {
+pub(crate) fn json(results: &Results, host: Option<&Host>) -> JsonDocument {
     #[derive(Serialize)]
     struct Document<'a> {
         study: &'a Results,
@@ -28,14 +28,14 @@ pub(crate) fn json(results: &Results, host: Option<&Host>) -> String {
     }
     let percentiles = PERCENTILES.map(|(name, _)| name).to_vec();
     let verdict = Some(results.verdict()).filter(|verdict| *verdict != RunVerdict::Pass);
-    let text = versioned(&Document {
+    let document = JsonDocument::new(&Document {
         study: results,
         conclusion: summary(results).sentences,
         verdict,
         percentiles,
         host,
     });
-    format!("{},\n  \"each\": {}\n}}\n", text.trim_end_matches("\n}"), each(results))
+    document.with_json("each", each(results))
 }
 
 /// The values of single trials, with a line for each cell and quantity.

@@ -11,7 +11,7 @@
 
 use super::html::picture;
 use super::{Results, csv, html, json, markdown, render};
-use crate::render::json::indented;
+use crate::render::json_document::indented;
 use crate::render::page::FILED;
 use crate::system::files::{create_folder, together, write_file};
 use anyhow::Context;
@@ -149,7 +149,7 @@ pub(crate) fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> 
         ("csv", csv(results)),
         ("md", markdown(results, picture.as_ref().map(|_| "results.svg"))),
         ("html", html(results)),
-        ("json", json(results, None)),
+        ("json", json(results, None).to_string()),
     ];
     let has_picture = picture.is_some();
     forms.extend(picture.map(|picture| ("svg", picture)));

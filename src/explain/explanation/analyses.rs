@@ -6,6 +6,7 @@ use super::help::{self, Help};
 use super::spans::{self, Explained};
 use super::{document, likelihood};
 use crate::experiment::Budget;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{FAINT, Form, Page};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{Likelihood, Progress};
@@ -34,7 +35,7 @@ impl<'a> Explanation<'a> {
 
     /// The explanation as JSON. `hint` gets lines for the user: a first answer if the proofs are slow, and
     /// help if the trials would take too long. Also returns the measures, if any were tried.
-    pub(crate) fn document(&self, hint: &dyn Fn(&str)) -> (String, Option<Help>) {
+    pub(crate) fn document(&self, hint: &dyn Fn(&str)) -> (JsonDocument, Option<Help>) {
         let mut answer = Answer::new(self.plan, self.report, &self.evidence, self.question);
         self.with_budget(|budget| answer.prove(budget, hint));
         let help = self.help(hint);
@@ -117,7 +118,7 @@ impl<'a> Explanation<'a> {
         let cluster = &self.plan.cluster;
         let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
         let is_curable = self.evidence.broken.told.is_empty() || is_own && self.report.failed();
-        let is_sound = is_curable && self.report.panicked.is_none();
+        let is_sound = is_curable && !self.report.ending.has_broken_off();
         let is_failed_finding = self.plan.found.is_some() && self.report.failed();
         let is_usually_tried = self.question.outage.is_none() && !is_failed_finding;
         let is_wanted = is_usually_tried || self.question.trials.is_some();

@@ -2,7 +2,7 @@
 
 use super::spans::{Explained, SPANS, explained};
 use crate::experiment::Runner;
-use crate::render::json::versioned_sorted;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{FAINT, Form, Grid, Page};
 use serde_json::json;
 use squall_core::collections::SharedSort;
@@ -91,7 +91,7 @@ impl Causes {
     }
 
     /// The same as JSON.
-    pub(crate) fn document(&self) -> String {
+    pub(crate) fn document(&self) -> JsonDocument {
         let rows = self.tallies.iter().map(|(cause, tally)| {
             json!({
                 "cause": cause,
@@ -101,6 +101,6 @@ impl Causes {
                 "helped": tally.helped,
             })
         });
-        versioned_sorted(json!({ "causes": rows.collect::<Vec<_>>() }))
+        JsonDocument::sorted(json!({ "causes": rows.collect::<Vec<_>>() }))
     }
 }

@@ -11,7 +11,8 @@ use super::spans::Explained;
 use super::stories::Story;
 use super::story_text::corrected_why;
 use crate::render::blame_json;
-use crate::render::json::{client_groups, versioned_sorted};
+use crate::render::json::client_groups;
+use crate::render::json_document::JsonDocument;
 use crate::render::service_json::Service;
 use serde_json::{Value, json};
 use squall_core::time::Duration;
@@ -24,7 +25,7 @@ pub(super) fn document(
     help: Option<&Help>,
     all: &[Explained],
     likelihood: Option<&Likelihood>,
-) -> String {
+) -> JsonDocument {
     let Answer { plan, report, evidence: Evidence { broken, decisive, idle, inspection, .. }, .. } = *answer;
     let violations =
         broken.told.iter().zip(decisive).map(|(rule, step)| broken_rule::value(rule, step.as_ref()));
@@ -43,7 +44,7 @@ pub(super) fn document(
         })
     });
 
-    versioned_sorted(json!({
+    JsonDocument::sorted(json!({
         "scenario": plan.name,
         "seed": plan.seed.to_string(),
         "implementation": plan.cluster.implementation.name(),
@@ -51,7 +52,7 @@ pub(super) fn document(
         "lost_writes": report.lost_writes,
         "service": Service::with_outages(report),
         "client_groups": client_groups(report),
-        "panicked": report.panicked,
+        "panicked": report.ending.message(),
         "violations": violations.collect::<Vec<_>>(),
         "idle_candidate": idle.as_ref().map(broken_rule::idle_value),
         "stuck": inspection.stuck.as_ref().map(|stuck| &stuck.nodes),

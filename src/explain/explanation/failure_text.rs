@@ -38,7 +38,7 @@ impl Page<'_> {
 
         let report = answer.report;
         if matches!(report.verdict, RunVerdict::Livelock | RunVerdict::Vacuous | RunVerdict::Undecided)
-            && report.stop_at_limit().is_none()
+            && report.ending.limit().is_none()
         {
             self.heading("Verdict", &report.verdict.to_string());
             self.paragraph(&format!("{}.", reason(report)), ODD);
@@ -147,9 +147,9 @@ impl Page<'_> {
 
     /// The rules that broke, also those that were waived.
     pub(super) fn rules(&mut self, Answer { report, evidence, .. }: &Answer<'_>) {
-        if report.stop_at_limit().is_some() {
+        if report.ending.limit().is_some() {
             self.stop_at_limit(report, "explain");
-        } else if let Some(why) = report.panicked.as_ref().filter(|_| evidence.broken.told.is_empty()) {
+        } else if let Some(why) = report.ending.failure().filter(|_| evidence.broken.told.is_empty()) {
             self.paragraph(
                 &format!("The run broke off at {}: {why}", moment(Time::ZERO + report.simulated)),
                 BAD,

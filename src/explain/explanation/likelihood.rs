@@ -8,8 +8,8 @@ use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::Record;
 use squall_fuzzer::runner::{Jump, Likelihood, Progress};
-use squall_judges::report::Report;
 use squall_judges::report::format::{counted, moment};
+use squall_judges::report::{Ending, Report};
 
 /// Maximum number of jumps that are named, and of events for each.
 const JUMPS: usize = 3;
@@ -32,7 +32,7 @@ pub(super) fn within(plan: &Plan, report: &Report, budget: &Budget) -> Option<Li
 
 /// Whether a run has a curve, given enough runs.
 pub(crate) fn is_measurable(report: &Report) -> bool {
-    report.failed() && report.panicked.is_none() && report.livelock.is_none()
+    report.failed() && report.ending == Ending::Finished
 }
 
 impl Page<'_> {

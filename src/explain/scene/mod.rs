@@ -119,7 +119,7 @@ impl Inspection {
             return Self { scene: Some(scene), stuck, is_about_end: false };
         }
 
-        let failure = first_failure(report).filter(|_| report.livelock.is_none());
+        let failure = first_failure(report).filter(|_| report.ending.livelock().is_none());
         if let Some(scene) = failure.and_then(|failure| Scene::of_duty(plan, report, failure)) {
             return Self { scene: Some(scene), stuck, is_about_end: false };
         }
@@ -247,7 +247,7 @@ impl Scene {
             until,
             looks_back: true,
             pinned,
-            broke_off: (has_panicked && report.panicked.is_some()).then_some(violation.record),
+            broke_off: (has_panicked && report.ending.has_broken_off()).then_some(violation.record),
         };
         Self { mistake: None, is_lawful: false, time, nodes, steps: selection.steps(plan) }
     }

@@ -75,7 +75,7 @@ impl Stuck {
 
 /// The end of a run that is stuck although no fault explains that; `None` for other runs.
 pub(super) fn cluster_at_end<'p>(plan: &'p Plan, report: &Report) -> Option<Cluster<'p>> {
-    let since = stuck_since(plan, report).filter(|_| report.panicked.is_none())?;
+    let since = stuck_since(plan, report).filter(|_| !report.ending.has_broken_off())?;
     Some(cluster_after(plan, since, Time::ZERO + report.simulated))
 }
 
@@ -94,7 +94,7 @@ pub(super) fn cluster_after(plan: &Plan, since: Time, end: Time) -> Cluster<'_> 
 
 /// The time from which the software failed to go on until the end of the run, if it did.
 fn stuck_since(plan: &Plan, report: &Report) -> Option<Time> {
-    if report.livelock.is_some() {
+    if report.ending.livelock().is_some() {
         return Some(Time::ZERO);
     }
 

@@ -2,6 +2,7 @@
 //! run with a report.
 
 use super::{Campaign, Group, Smallest};
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
 use crate::render::{json, markdown, run_page, text};
 use crate::system::files::kinds::Kind;
@@ -70,8 +71,8 @@ impl<'a> Findings<'a> {
     }
 
     /// The campaign's result as JSON.
-    pub(crate) fn document(&self, host: &Host) -> String {
-        self.campaign.document(&self.files, host) + "\n"
+    pub(crate) fn document(&self, host: &Host) -> JsonDocument {
+        self.campaign.document(&self.files, host)
     }
 
     /// The campaign's result as text.
@@ -219,7 +220,7 @@ impl<'a> Findings<'a> {
         [
             scenario_text(&plan, self.campaign, signature, group, Some(&report)),
             sealed_report("txt", text::full(&report, None, &FILED)),
-            json::document_of_run(&report, &Host::default()) + "\n",
+            json::document(std::slice::from_ref(&report), &Host::default()).to_string(),
             run_page::of_run(&plan, &report, recorder),
         ]
     }

@@ -3,6 +3,7 @@
 use super::covered::Covered;
 use super::tally::{self, Campaign, Regression};
 use crate::render::json;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{BAD, FAINT, Grid, ODD, Page, listed};
 use crate::render::text::Form;
 use serde::Serialize;
@@ -349,7 +350,7 @@ impl Campaign {
 
     /// The summary as a JSON document. Only `host` depends on the machine. `files` are the files written for
     /// each group.
-    pub fn document(&self, files: &BTreeMap<Signature, String>, host: &Host) -> String {
+    pub fn document(&self, files: &BTreeMap<Signature, String>, host: &Host) -> JsonDocument {
         let finding = |(signature, group): (&Signature, &tally::Group)| Found {
             signature: signature.to_string(),
             runs: group.count,
@@ -374,7 +375,7 @@ impl Campaign {
             digest: regression.figures.digest,
         };
         let ends = |seeds: &Range<u64>| [seeds.start.to_string(), seeds.end.to_string()];
-        json::versioned(&Document {
+        JsonDocument::new(&Document {
             made_by: self.made_by.as_ref().map(|other| &*other.name),
             profile: &self.profile,
             implementation: self.implementation.name(),

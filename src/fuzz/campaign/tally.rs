@@ -8,11 +8,12 @@ use super::seeds::Shard;
 use crate::experiment::batch::Figures;
 use crate::experiment::verdict::Total;
 use squall_core::plan::{Implementation, Plan, Profile};
+use squall_core::replica::GivenUp;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
 use squall_fuzzer::runner::{Hunt, Run, Unjudged};
 use squall_judges::report::{
-    Interruption, Outcome, Point, Report, RunVerdict, option_for, program_for, with_other,
+    Interruption, Point, Report, RunVerdict, option_for, program_for, with_other,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
@@ -69,9 +70,9 @@ pub struct Regression {
 impl Regression {
     /// Runs the plan of this file.
     pub(crate) fn run(file: String, plan: &Plan) -> Self {
-        let mut report = Run::new(plan).one_of_many().judge().report();
-        report.file = Some(file.clone());
-        Self::of(file, plan, &report)
+        let mut run = Run::new(plan).one_of_many().judge();
+        run.outcome.file = Some(file.clone());
+        Self::of(file, plan, &run.report())
     }
 
     /// Takes it from a plan and its report.
@@ -318,7 +319,9 @@ impl Campaign {
         let Empty { first, reason, .. } = self.empty.as_ref().filter(|_| self.has_undecided_run())?;
         let reason = reason.as_deref().unwrap_or_default();
         let mut text = format!("seed {first} is undecided: {reason}");
-        if reason.starts_with(Outcome::AT_LIMIT) {
+
+        // The results of shards store no more of such a run than its reason.
+        if reason.starts_with(GivenUp::AT_LIMIT) {
             let (program, option) = (program_for(self.implementation), option_for(self.implementation));
             text += &if self.profile.starts_with("lean") {
                 format!(

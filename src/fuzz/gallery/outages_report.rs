@@ -2,7 +2,7 @@
 
 use super::{Situation, Told};
 use crate::experiment::Runner;
-use crate::render::json::versioned_sorted;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
 use serde_json::{Value, json};
 use squall_fuzzer::runner::Progress;
@@ -113,7 +113,7 @@ impl OutagesReport {
     }
 
     /// The results as JSON, with every wrong explanation.
-    pub(crate) fn document(&self) -> String {
+    pub(crate) fn document(&self) -> JsonDocument {
         let shown = self.by_situation();
         let situations = shown.iter().map(|one| {
             let wrong = one.told.iter().filter(|told| !told.is_right).map(|told| &told.outage);
@@ -128,6 +128,6 @@ impl OutagesReport {
             })
         });
         let outages: Vec<Value> = situations.collect();
-        versioned_sorted(json!({ "runs": self.runs(), "right": self.right(), "outages": outages }))
+        JsonDocument::sorted(json!({ "runs": self.runs(), "right": self.right(), "outages": outages }))
     }
 }

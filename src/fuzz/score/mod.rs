@@ -45,7 +45,7 @@ const OUTAGES: usize = 8;
 /// Scores the outages of a run during which at least `overlap` faults or storms were active.
 pub(crate) fn score(plan: &Plan, overlap: usize) -> Vec<Scored> {
     let report = Run::new(plan).one_of_many().judge().report();
-    if matches!(report.verdict, RunVerdict::Livelock) || report.panicked.is_some() {
+    if matches!(report.verdict, RunVerdict::Livelock) || report.ending.has_broken_off() {
         return Vec::new();
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Scored, score};
 use crate::experiment::Runner;
-use crate::render::json::versioned_sorted;
+use crate::render::json_document::JsonDocument;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
 use serde::Serialize;
 use serde_json::json;
@@ -172,7 +172,7 @@ fn wrong_blame(seed: u64, scored: &Scored) -> String {
 }
 
 /// The totals as JSON, with every wrong blame.
-pub(crate) fn document(tally: &Tally) -> String {
+pub(crate) fn document(tally: &Tally) -> JsonDocument {
     let wrong = tally.wrong.iter().map(|(seed, scored)| {
         json!({
             "seed": seed.to_string(),
@@ -184,7 +184,7 @@ pub(crate) fn document(tally: &Tally) -> String {
             "innocent": scored.innocent(),
         })
     });
-    versioned_sorted(json!({
+    JsonDocument::sorted(json!({
         "all": tally.all,
         "long": tally.long,
         "named_faults": tally.named_faults,

@@ -10,7 +10,8 @@ use crate::experiment::batch::shares::{MetDespiteOutage, Share, Shares, Standsti
 use crate::experiment::batch::{Batch, CauseSum};
 use crate::experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
 use crate::experiment::verdict::Allowance;
-use crate::render::json::{INCOMPLETE, versioned};
+use crate::render::json::INCOMPLETE;
+use crate::render::json_document::JsonDocument;
 use crate::render::replication;
 use crate::render::service_json::Service;
 use serde::Serialize;
@@ -22,7 +23,7 @@ use std::collections::BTreeMap;
 
 impl Batch {
     /// The summary as a JSON document.
-    pub fn document(&self) -> String {
+    pub fn document(&self) -> JsonDocument {
         let mean = |metric| Mean::new(self.series(metric).estimate(metric));
         let longest_outage = self.series(LONGEST_OUTAGE).worst.filter(|(nanos, _)| *nanos > 0);
         let failing = self.failing.iter().map(|run| FailedRun {
@@ -33,7 +34,7 @@ impl Batch {
         });
         let each = self.each.iter().map(|figures| Run { figures, service: Service::new(&figures.service) });
 
-        versioned(&Document {
+        JsonDocument::new(&Document {
             scenario: &self.scenario,
             file: &self.file,
             implementation: self.implementation.name(),

@@ -163,7 +163,11 @@ fn what_floods_send_is_no_clients() {
     let text = shown(&report(&s, 3, at(2000)), 120, false);
     let line = text.lines().find(|line| line.contains("requests of floods")).expect("a line of its own");
     assert!(line.contains(" 5  sent by faults"), "{line}");
-    assert!(json::document(&[report(&s, 3, at(2000))], &Host::default()).contains("\"turned_away\": 1"));
+    assert!(
+        json::document(&[report(&s, 3, at(2000))], &Host::default())
+            .to_string()
+            .contains("\"turned_away\": 1")
+    );
 }
 
 #[test]

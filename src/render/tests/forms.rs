@@ -132,7 +132,8 @@ fn what_was_expected_is_shown_with_what_came_of_it() {
 
 #[test]
 fn json_tells_what_became_of_expectations() {
-    let document = json::document(&[much_expected(), report(&led(), 3, at(2000))], &Host::default());
+    let document =
+        json::document(&[much_expected(), report(&led(), 3, at(2000))], &Host::default()).to_string();
     let value: serde_json::Value = serde_json::from_str(&document).unwrap();
     let run = &value["runs"][0];
     assert_eq!(run["verdict"], "expectation");
@@ -226,7 +227,7 @@ fn of_many_spans_the_longest_are_shown() {
 fn the_json_document_has_the_same_numbers() {
     let report = report(&leader_lost(), 3, at(2000));
     let guilty = super::report(&two_leaders(), 3, at(2000));
-    let document = json::document(&[report.clone(), guilty], &Host { wall_ns: 5 });
+    let document = json::document(&[report.clone(), guilty], &Host { wall_ns: 5 }).to_string();
     let value: serde_json::Value = serde_json::from_str(&document).unwrap();
     assert_eq!(value["format"], 1);
     assert_eq!(value["version"], env!("CARGO_PKG_VERSION"));

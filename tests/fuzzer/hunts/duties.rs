@@ -139,7 +139,7 @@ fn a_kind_of_fault_that_never_begins_is_named_as_untested() {
 fn a_flood_of_messages_is_a_livelock_that_replays() {
     let RandomRun { plan, report, .. } =
         first_failure("handovers", &Negligent::Floods, 1).expect("a finding");
-    assert!(matches!(report.livelock, Some(Livelock::Events(_))), "{:?}", report.reason());
+    assert!(matches!(report.ending.livelock(), Some(Livelock::Events(_))), "{:?}", report.reason());
     assert_eq!(replayed(&plan, &Negligent::Floods).digest, report.digest);
 }
 
@@ -154,7 +154,7 @@ fn a_calm_beginning_does_not_put_off_the_finding_of_a_flood() {
     );
     let report = hunt(&profile, &Negligent::FloodsLater).hunter().run(0).report;
     assert!(report.simulated > CALM_BEGINNING);
-    assert_eq!(report.livelock, Some(Livelock::Events(1_000_000)));
+    assert_eq!(report.ending.livelock(), Some(Livelock::Events(1_000_000)));
 }
 
 #[test]

@@ -50,6 +50,7 @@ fn accusation(text: &str) -> Option<String> {
     let Ok(report) = std::panic::catch_unwind(with_contracts) else {
         return Some("the report panicked".into());
     };
-    let is_accused = report.verdict > RunVerdict::Livelock || report.livelock == Some(Livelock::Instant);
+    let is_accused =
+        report.verdict > RunVerdict::Livelock || report.ending.livelock() == Some(Livelock::Instant);
     is_accused.then(|| format!("{}: {}", report.verdict, report.reason().unwrap_or_default()))
 }

@@ -3,7 +3,7 @@
 //! Replicas in Rust, modules and processes all pass this check. So an assertion of the host fails only for a
 //! mistake in Squall's own code.
 
-use super::{Effect, Effects, Entries, Recovered, Write};
+use super::{Effect, Effects, Entries, GivenUp, Recovered, Write};
 use crate::ids::{Index, NodeId, Term};
 use std::collections::VecDeque;
 use std::ops::RangeBounds;
@@ -21,12 +21,6 @@ pub struct EffectCheck {
 }
 
 impl EffectCheck {
-    /// The first words of the message with which a run [breaks off](Self::break_off).
-    pub const IMPOSSIBLE: &str = "an impossible effect";
-
-    /// The first words of the message with which a run is [given up](Self::give_up).
-    pub const UNSUPPORTED: &str = "Squall does not simulate what";
-
     /// Why a deadline is impossible that has already passed after a wake.
     pub const DUE_AGAIN: &str =
         "it asks to be woken at once: after a wake its deadline has to lie beyond `now`";
@@ -62,13 +56,7 @@ impl EffectCheck {
     /// Ends the run by unwinding. Whatever followed an impossible effect would accuse the library.
     #[cold]
     pub fn break_off(node: NodeId, why: &str) -> ! {
-        std::panic::resume_unwind(Box::new(format!("{} of {node}: {why}", Self::IMPOSSIBLE)))
-    }
-
-    /// Ends the run in the same way, because a node does what its adapter can't simulate.
-    #[cold]
-    pub fn give_up(node: NodeId, what: &str) -> ! {
-        std::panic::resume_unwind(Box::new(format!("{} {node} does: {what}", Self::UNSUPPORTED)))
+        GivenUp::ImpossibleEffect(node, why.to_owned()).unwind()
     }
 
     /// The size of the log's entries, in bytes.

@@ -73,6 +73,9 @@ impl<N: Replica> Replica for Guarded<N> {
 
 /// The message of a panic.
 fn panic_message(panic: &(dyn Any + Send)) -> String {
+    if let Some(given_up) = panic.downcast_ref::<super::GivenUp>() {
+        return given_up.to_string();
+    }
     let text = panic.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("a panic without message").to_owned()
 }

@@ -11,7 +11,7 @@ use crate::shrink::signature::Failure;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_judges::report::{Assessment, Judges};
+use squall_judges::report::{Assessment, Ending, Judges};
 
 /// Number of parts into which the events are divided at first.
 const PARTS: usize = 6;
@@ -65,7 +65,7 @@ impl Likelihood {
             let plan = Plan { expectations: Vec::new(), ..plan.clone() };
             return Self::of(&plan, &Run::new(&plan).judge().assess(), runs);
         }
-        if report.panicked.is_some() || report.livelock.is_some() {
+        if report.ending != Ending::Finished {
             return None;
         }
         let failure = Failure::of(report)?;

@@ -6,7 +6,6 @@
 
 use super::run_cost::cost_of_run;
 use crate::run::beginning::Beginning;
-use crate::run::impossible_effects::is_given_up;
 use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan};
@@ -584,7 +583,7 @@ fn harms(
     *events = events.saturating_sub(cost_of_run(plan, &metrics.counters()));
     match reached {
         Ok(reached) if reached >= end => {}
-        Err(panicked) if is_given_up(&panicked.message) => return Err(panicked.message),
+        Err(panicked) if panicked.given_up.is_some() => return Err(panicked.message),
         _ => return Ok(broken_off(end).into()),
     }
 

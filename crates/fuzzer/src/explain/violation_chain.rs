@@ -1,7 +1,6 @@
 //! The chain of records behind each safety rule that a run broke.
 
 use super::ballots::Ballots;
-use crate::run::impossible_effects::is_given_up;
 use crate::run::one::Run;
 use squall_core::check::mistake::{Mistake, ModelState, Wrong};
 use squall_core::check::{Chain, Trail};
@@ -13,7 +12,7 @@ use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Note, Observer, Record, Stimulus, digest};
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::{Ending, Judges, Report};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of broken rules that get a chain.
@@ -155,7 +154,7 @@ pub(crate) fn fetch(plan: &Plan, wanted: BTreeSet<RecordId>) -> (Vec<Record>, BT
 
 /// The chain to the event in which a run broke off with a panic; none if it did not, or before any event.
 pub fn chain_to_panic(plan: &Plan, report: &Report) -> Option<BrokenRule> {
-    let why = report.panicked.as_ref().filter(|why| !is_given_up(why))?;
+    let Ending::Panicked(why) = &report.ending else { return None };
     let mut last = LastEvent(None);
     let _ = Run::new(plan).watch(&mut last);
     let Record { id: record, time, node, .. } = last.0?;

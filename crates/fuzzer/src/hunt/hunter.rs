@@ -226,7 +226,7 @@ fn record(hunt: &Hunt<'_>, mut run: RandomRun) -> RandomRun {
     }
 
     // A scenario names the usual limit of events only if it fails by that.
-    if run.report.livelock.is_none() {
+    if run.report.ending.livelock().is_none() {
         run.plan.events = hunt.events;
     }
     run

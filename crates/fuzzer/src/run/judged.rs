@@ -2,16 +2,14 @@
 
 use super::both::Both;
 use super::determinism::Checkpoints;
-use super::impossible_effects;
+use super::impossible_effects::ending_of;
 use super::one::Run;
 use super::panics::Panicked;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
 use squall_core::world::End;
-use squall_judges::report::{
-    Assessment, Evidence, Inquiries, Judges, LastRecords, Livelock, LostWrites, Outcome, Report, WriteAudit,
-};
+use squall_judges::report::{Assessment, Evidence, Inquiries, Judges, LastRecords, Livelock, LostWrites, Outcome, Report, WriteAudit, Ending};
 use std::borrow::Cow;
 use std::num::NonZeroU64;
 
@@ -79,29 +77,30 @@ impl<'plan> Run<'plan, '_> {
     }
 
     fn into_judged(self, judges: Judges, ended: Result<End, Panicked>) -> JudgedRun<'plan> {
-        let outcome = impossible_effects::settle(self.outcome(ended), &self.plan, &judges);
+        let outcome = self.outcome(ended, &judges);
         let Self { plan, until, disturbance, is_one_of_many, .. } = self;
         JudgedRun { judges, outcome, plan, until, disturbance, is_one_of_many }
     }
 
     /// What a report needs to know about the end of a run.
-    fn outcome(&self, ended: Result<End, Panicked>) -> Outcome {
+    fn outcome(&self, ended: Result<End, Panicked>, judges: &Judges) -> Outcome {
         let plan = &*self.plan;
         let cut = self.until.is_some_and(|until| until < Time::ZERO + plan.duration);
         match ended {
             Ok(End { digest, events, time, livelock, waiting, .. }) => {
                 let most = plan.events.map(NonZeroU64::get).filter(|most| events >= *most);
-                let livelock = livelock.then(|| most.map_or(Livelock::Instant, Livelock::Events));
-                Outcome { digest, end: time, events, livelock, cut, waiting, ..Outcome::default() }
+                let kind = most.map_or(Livelock::Instant, Livelock::Events);
+let ending = if livelock { Ending::Livelock(kind) } else { Ending::Finished };
+                Outcome { digest, end: time, events, ending, cut, waiting, ..Outcome::default() }
             }
-            Err(Panicked { message }) => {
+            Err(panicked) => {
                 // A second run gives the time and the digest up to the panic.
                 let mut again = Checkpoints::default();
                 let _ = Run::new(plan).until(self.until).disturbed_by(self.disturbance).watch(&mut again);
                 Outcome {
                     digest: again.digest(),
                     end: again.time(),
-                    panicked: Some(message),
+                    ending: ending_of(panicked, again.time(), plan, judges),
                     cut,
                     ..Outcome::default()
                 }
@@ -111,6 +110,8 @@ impl<'plan> Run<'plan, '_> {
 }
 
 /// A finished run, which [`Run::judge`] returns. [`JudgedRun::report`] tells all that it showed.
+///
+/// The fields are for Squall's own crates, and may change in any release.
 pub struct JudgedRun<'plan> {
     /// The judges, which have seen the whole run.
     pub judges: Judges,
@@ -131,8 +132,11 @@ impl JudgedRun<'_> {
     pub fn report(&self) -> Report {
         self.report_from(self.assess(), Inquiries::default())
     }
+}
 
-    /// The verdict alone, which is much cheaper than a report. For programs that make thousands of runs.
+/// For Squall's own crates. These methods may change in any release.
+impl JudgedRun<'_> {
+    /// The verdict alone, which is much cheaper than a report.
     pub fn assess(&self) -> Assessment {
         let mut assessed = Assessment::new(&self.plan, &self.judges, &self.outcome);
         if !self.is_one_of_many {

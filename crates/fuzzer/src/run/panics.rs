@@ -1,5 +1,6 @@
 //! Turns a panic within a run into an error with its place, instead of printing it.
 
+use squall_core::replica::GivenUp;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -11,6 +12,8 @@ use std::sync::Once;
 pub struct Panicked {
     /// The panic's message and place.
     pub message: String,
+    /// Why Squall has given up the run, if it was no real panic.
+    pub given_up: Option<GivenUp>,
 }
 
 impl fmt::Display for Panicked {
@@ -44,7 +47,10 @@ pub(crate) fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Panicked> {
     INSIDE.set(true);
     let result = panic::catch_unwind(AssertUnwindSafe(work));
     INSIDE.set(false);
-    result.map_err(|payload| Panicked { message: message(payload.as_ref()) })
+    result.map_err(|payload| match payload.downcast::<GivenUp>() {
+        Ok(given_up) => Panicked { message: given_up.to_string(), given_up: Some(*given_up) },
+        Err(payload) => Panicked { message: message(payload.as_ref()), given_up: None },
+    })
 }
 
 fn message(payload: &(dyn Any + Send)) -> String {

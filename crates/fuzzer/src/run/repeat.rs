@@ -65,9 +65,7 @@ pub fn repeat(
 /// Such a rule is no part of the records. It may depend on a clock or on other runs, and break only
 /// sometimes.
 pub(crate) fn keep_own_violation(first: Assessment, again: &mut Assessment) {
-    let is_own_rule =
-        |signature: Signature| signature.rule().is_some() && !matches!(signature, Signature::Safety(_));
-    if Signature::of(again).is_none() && Signature::of(&first).is_some_and(is_own_rule) {
+    if Signature::of(again).is_none() && matches!(Signature::of(&first), Some(Signature::OwnRule(_))) {
         (again.verdict, again.checks) = (first.verdict, first.checks);
     }
 }

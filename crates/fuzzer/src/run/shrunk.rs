@@ -29,10 +29,8 @@ pub fn named(mut plan: Plan, signature: &Signature) -> Plan {
         Signature::Safety(property) => {
             format!("Breaks the rule of {}: {}.", property.name(), property.about())
         }
-        Signature::Panicked(_) => match signature.rule() {
-            Some(name) => format!("Breaks the rule of {name}."),
-            None => "The run panics.".to_owned(),
-        },
+        Signature::OwnRule(name) => format!("Breaks the rule of {name}."),
+        Signature::Panicked(_) => "The run panics.".to_owned(),
         Signature::Livelock => "Time stops: there are endless events at one instant.".to_owned(),
         Signature::Expectation(expected) => format!("Fails the expectation {expected}."),
     };

@@ -8,16 +8,18 @@ use squall_core::check::{Verdict, Violation};
 use squall_core::property::Property;
 use squall_core::time::Time;
 use squall_judges::report::{Assessment, Expected, FaultSpan, Judgement, RunVerdict};
+use std::cmp::Ordering;
 use std::fmt;
 
 /// The kind of a failure. Two runs with the same signature are taken to have failed for the same reason.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Stored", into = "Stored")]
 pub enum Signature {
     /// This safety property was violated first.
     Safety(Property),
-    /// The run panicked with this message, in which numbers are left out. A rule of the software's own is
-    /// stored here too: see [`Signature::of_rule`].
+    /// The rule of this name was violated first, which the software has declared itself.
+    OwnRule(String),
+    /// The run panicked with this message, in which numbers are left out.
     Panicked(String),
     /// Time no longer passed.
     Livelock,
@@ -26,8 +28,56 @@ pub enum Signature {
     Expectation(String),
 }
 
-/// Marks the name of a rule of the software's own in [`Signature::Panicked`], since that enum can't grow.
+/// A signature as files store it. Findings are listed in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename = "Signature", rename_all = "snake_case")]
+enum Stored {
+    Safety(Property),
+    /// The message of a panic, or [`OWN_RULE`] and the name of a rule.
+    Panicked(String),
+    Livelock,
+    Expectation(String),
+}
+
 const OWN_RULE: &str = "own rule: ";
+
+impl From<Signature> for Stored {
+    fn from(signature: Signature) -> Self {
+        match signature {
+            Signature::Safety(property) => Self::Safety(property),
+            Signature::OwnRule(name) => Self::Panicked(format!("{OWN_RULE}{name}")),
+            Signature::Panicked(message) => Self::Panicked(message),
+            Signature::Livelock => Self::Livelock,
+            Signature::Expectation(text) => Self::Expectation(text),
+        }
+    }
+}
+
+impl From<Stored> for Signature {
+    fn from(stored: Stored) -> Self {
+        match stored {
+            Stored::Safety(property) => Self::Safety(property),
+            Stored::Panicked(text) => match text.strip_prefix(OWN_RULE) {
+                Some(name) => Self::OwnRule(name.to_owned()),
+                None => Self::Panicked(text),
+            },
+            Stored::Livelock => Self::Livelock,
+            Stored::Expectation(text) => Self::Expectation(text),
+        }
+    }
+}
+
+impl Ord for Signature {
+    fn cmp(&self, other: &Self) -> Ordering {
+        Stored::from(self.clone()).cmp(&other.clone().into())
+    }
+}
+
+impl PartialOrd for Signature {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
 
 impl Signature {
     /// The signature of a run that broke the rule of this name first: one of Squall's, or of the software's
@@ -35,7 +85,7 @@ impl Signature {
     pub fn of_rule(name: &str) -> Self {
         match Property::ALL.into_iter().find(|property| property.name() == name) {
             Some(property) => Self::Safety(property),
-            None => Self::Panicked(format!("{OWN_RULE}{name}")),
+            None => Self::OwnRule(name.to_owned()),
         }
     }
 
@@ -43,8 +93,8 @@ impl Signature {
     pub fn rule(&self) -> Option<&str> {
         match self {
             Self::Safety(property) => Some(property.name()),
-            Self::Panicked(text) => text.strip_prefix(OWN_RULE),
-            Self::Livelock | Self::Expectation(_) => None,
+            Self::OwnRule(name) => Some(name),
+            Self::Panicked(_) | Self::Livelock | Self::Expectation(_) => None,
         }
     }
 
@@ -56,12 +106,10 @@ impl Signature {
             }
             RunVerdict::Safety => first_violation(report).map(|(_, signature)| signature),
             // Either the software under test panicked within the run, or the run itself did.
-            RunVerdict::Panicked => {
-                match report.panicked.as_ref().filter(|_| report.stop_at_limit().is_none()) {
-                    None => first_violation(report).map(|(_, signature)| signature),
-                    Some(message) => Some(Self::Panicked(without_numbers(message))),
-                }
-            }
+            RunVerdict::Panicked => match report.ending.failure() {
+                None => first_violation(report).map(|(_, signature)| signature),
+                Some(message) => Some(Self::Panicked(without_numbers(message))),
+            },
             RunVerdict::Livelock => Some(Self::Livelock),
             RunVerdict::Expectation => {
                 let first =
@@ -213,19 +261,16 @@ impl fmt::Display for Signature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Safety(property) => f.pad(property.name()),
-            Self::Panicked(message) => match self.rule() {
-                Some(name) => f.pad(name),
-                None => f.pad(&format!("panicked: {message}")),
-            },
+            Self::Panicked(message) => f.pad(&format!("panicked: {message}")),
             Self::Livelock => f.pad("livelock"),
-            Self::Expectation(name) => f.pad(name),
+            Self::OwnRule(name) | Self::Expectation(name) => f.pad(name),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::without_bounds;
+    use super::*;
 
     #[test]
     fn a_signature_has_no_bounds() {

@@ -7,7 +7,7 @@
 use super::{GUIDE, Module};
 use crate::go::findings::{Findings, findings_of};
 use crate::software::Guest;
-use squall_core::replica::{EffectCheck, Topic};
+use squall_core::replica::{GivenUp, Topic};
 use squall_core::time::Duration;
 use squall_core::trace::{Body, Note, Observer, Record};
 use squall_fuzzer::runner::{Progress, Run};
@@ -269,7 +269,7 @@ impl Seen {
 
         let mut seen = Self::default();
         if let Err(broken_off) = Run::new(&plan).with_seed(seconds).watch(&mut seen) {
-            if broken_off.message.starts_with(EffectCheck::UNSUPPORTED) {
+            if matches!(broken_off.given_up, Some(GivenUp::Unsupported(..))) {
                 return Err(broken_off.message);
             }
             seen.panic.get_or_insert(broken_off.message);

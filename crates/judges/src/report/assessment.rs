@@ -1,8 +1,9 @@
 //! The verdict on one run, without the parts of a report that take long to find.
 
 use super::data_safety::{self, DATA_SAFETY};
+use super::ending::{Ending, Livelock};
 use super::judges::Judges;
-use super::verdict::{self, Livelock, Outcome, RunVerdict, failures, gravest};
+use super::verdict::{self, Outcome, RunVerdict, failures, gravest};
 use crate::blame;
 use crate::expect::expectations::{Excuse, Expected, Judgement};
 use crate::expect::untested::{Tested, Untested};
@@ -29,8 +30,7 @@ use squall_core::trace::{ActionKind, Digest};
 pub struct Assessment {
     pub verdict: RunVerdict,
     pub digest: Digest,
-    pub panicked: Option<String>,
-    pub livelock: Option<Livelock>,
+    pub ending: Ending,
     pub cut: bool,
     pub nondeterminism: Option<String>,
     pub checks: Vec<Check>,
@@ -54,7 +54,7 @@ impl Assessment {
     /// Assesses a run of `plan` that is over.
     pub fn new(plan: &Plan, judges: &Judges, outcome: &Outcome) -> Self {
         let (metrics, end) = (judges.metrics(), outcome.end);
-        let cut = outcome.cut || outcome.is_at_limit();
+        let cut = outcome.cut || outcome.ending.limit().is_some();
         let (faults, counters, service) = (metrics.faults(), metrics.counters(), metrics.service(end));
 
         let mut checks = judges.verdicts();
@@ -85,8 +85,7 @@ impl Assessment {
         Self {
             verdict,
             digest: outcome.digest,
-            panicked: outcome.panicked.clone(),
-            livelock: outcome.livelock,
+            ending: outcome.ending.clone(),
             cut,
             nondeterminism: outcome.nondeterminism.clone(),
             checks,
@@ -151,11 +150,6 @@ impl Assessment {
             && (self.checks.iter().any(is_broken) || self.faults.iter().any(destroys) || is_misled)
     }
 
-    /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.
-    pub fn stop_at_limit(&self) -> Option<&str> {
-        self.panicked.as_deref().filter(|message| message.starts_with(Outcome::AT_LIMIT))
-    }
-
     /// The reason for the verdict, in a few words; none for a pass.
     pub fn reason(&self) -> Option<String> {
         let failures = self.checks.iter().filter(|check| self.excuse(check).is_none());
@@ -175,22 +169,20 @@ impl Assessment {
                 let mut undecided =
                     self.checks.iter().filter(|it| matches!(it.verdict, Verdict::Undecided(_)));
                 let rule = undecided.find(|check| self.waiver(check).is_none()).map(|check| check.name);
-                self.stop_at_limit().and_then(|stop| stop.lines().next()).or(rule).map(str::to_owned)
+                self.ending
+                    .limit()
+                    .map(|limit| first_line(&limit.to_string()))
+                    .or_else(|| rule.map(str::to_owned))
             }
             RunVerdict::Expectation => expected(Judgement::Failed),
             RunVerdict::Safety => first.map(|(_, name, violation)| match name {
                 DATA_SAFETY => violation.message.clone(),
                 _ => format!("{name} at {}", format::rounded(violation.time)),
             }),
-            RunVerdict::Panicked => match (&self.panicked, first) {
-                (Some(why), _) if self.stop_at_limit().is_none() => {
-                    Some(why.lines().next().unwrap_or_default().to_owned())
-                }
-                (_, first) => {
-                    first.map(|(_, _, it)| format!("{} at {}", it.message, format::rounded(it.time)))
-                }
-            },
-            RunVerdict::Livelock => Some(match self.livelock {
+            RunVerdict::Panicked => self.ending.failure().map(first_line).or_else(|| {
+                first.map(|(_, _, panic)| format!("{} at {}", panic.message, format::rounded(panic.time)))
+            }),
+            RunVerdict::Livelock => Some(match self.ending.livelock() {
                 Some(Livelock::Events(most)) => {
                     format!(
                         "it took all of its {} events by {}",
@@ -219,4 +211,8 @@ impl Assessment {
     pub fn waiver(&self, check: &Check) -> Option<&Waiver> {
         verdict::waiver(check, &self.waivers)
     }
+}
+
+fn first_line(text: &str) -> String {
+    text.lines().next().unwrap_or_default().to_owned()
 }

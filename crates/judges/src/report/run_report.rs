@@ -3,10 +3,11 @@
 use super::assessment::Assessment;
 use super::coverage::Reached;
 use super::effects::{self, Effect};
+use super::ending::{Ending, Livelock};
 use super::evidence::Evidence;
 use super::judges::Judges;
 use super::lost_writes::LostWrites;
-use super::verdict::{self, Livelock, Outcome, RunVerdict};
+use super::verdict::{self, Outcome, RunVerdict};
 use crate::blame::Blamed;
 use crate::blame::lag::Lag;
 use crate::blame::outage::Outage;
@@ -83,11 +84,10 @@ pub struct Report {
     // The verdict, and what it rests on.
     /// The gravest thing that happened.
     pub verdict: RunVerdict,
-    /// Why the run broke off, if it did.
-    pub panicked: Option<String>,
-    /// Why it broke off without a panic, if it did.
-    pub livelock: Option<Livelock>,
-    /// Whether the run was ended early, so that its expectations don't apply.
+    /// How the run came to its end.
+    pub ending: Ending,
+    /// Whether it covers only a part of its scenario, so that its expectations are not judged: it was meant
+    /// to end early, or has stopped at a limit. A run that is meant to end early can still panic before that.
     pub cut: bool,
     /// How a repeat of the run differed, if it did.
     pub nondeterminism: Option<String>,
@@ -209,110 +209,6 @@ pub struct Host {
 }
 
 impl Report {
-    /// The report on a run of `plan` that is over, without any [`Inquiries`].
-    pub fn new(plan: &Plan, judges: &Judges, outcome: &Outcome) -> Self {
-        Self::assemble(plan, judges, outcome, Assessment::new(plan, judges, outcome), Inquiries::default())
-    }
-
-    /// The report on a run that has been assessed. This finds the blame, and all further figures.
-    pub fn assemble(
-        plan: &Plan,
-        judges: &Judges,
-        outcome: &Outcome,
-        assessed: Assessment,
-        inquiries: Inquiries,
-    ) -> Self {
-        let (metrics, end) = (judges.metrics(), outcome.end);
-        let Blamed { outages, lags, slow_periods } = assessed.to_blame(plan, metrics).blamed();
-        let (account, election_record) = (metrics.account(end), metrics.election_record(plan, end));
-        let compared_from = election_record.start_of_comparison(&account, &assessed.faults);
-        Self {
-            scenario: plan.name.clone(),
-            about: plan.description(),
-            file: outcome.file.clone(),
-            seed: plan.seed,
-            implementation: plan.cluster.implementation,
-            parameters: parameters::of(plan),
-            traceback: judges.traceback.clone(),
-            has_early_acknowledgement: judges.has_early_acknowledgement(),
-            hidden: judges.hidden(),
-            effects: effects::of_run(plan, metrics, &assessed)
-                .into_iter()
-                .chain(inquiries.idle_bug)
-                .collect(),
-            orders: metrics.faults.orders.all(&metrics.memberships),
-            memberships: metrics.memberships.clone(),
-            election_record,
-            rivals: metrics.settled().rivals.all(end),
-            two_leaders: metrics.two_leaders(end),
-            clients: account.figures(),
-            groups: account.group_services(plan),
-            comparable: account.comparable_since(plan, &assessed.faults, compared_from),
-            over_time: account.over_time(),
-            client_outages: account.outages(),
-            outages,
-            slow_periods,
-            standstills: metrics.standstills(end),
-            lags,
-            laggards: metrics.laggards(end),
-            catch_ups: until_logs_diverged(metrics.catch_ups(end), &assessed.checks),
-            breakers: metrics.breakers(end),
-            inboxes: metrics.inboxes(&outcome.waiting),
-            utilisation: metrics.utilisation(end),
-            lost_writes: inquiries.lost_writes,
-            evidence: inquiries.evidence,
-            capacity: None,
-            coverage: inquiries.coverage,
-            timeline: inquiries.timeline,
-            expectations: judges.measured(&assessed),
-            verdict: assessed.verdict,
-            digest: assessed.digest,
-            panicked: assessed.panicked,
-            livelock: assessed.livelock,
-            cut: assessed.cut,
-            nondeterminism: assessed.nondeterminism,
-            checks: assessed.checks,
-            waivers: assessed.waivers,
-            lacking: assessed.lacking,
-            untested: assessed.untested,
-            mistakes: assessed.mistakes,
-            faults: assessed.faults,
-            skipped: assessed.skipped,
-            elections: assessed.elections,
-            leaderships: assessed.leaderships,
-            service: assessed.service,
-            counters: assessed.counters,
-            simulated: assessed.simulated,
-            events: assessed.events,
-        }
-    }
-
-    /// A copy of the verdict and of the figures that an assessment has too.
-    pub fn assessment(&self) -> Assessment {
-        Assessment {
-            verdict: self.verdict,
-            digest: self.digest,
-            panicked: self.panicked.clone(),
-            livelock: self.livelock,
-            cut: self.cut,
-            nondeterminism: self.nondeterminism.clone(),
-            checks: self.checks.clone(),
-            waivers: self.waivers.clone(),
-            expectations: self.expectations.clone(),
-            lacking: self.lacking.clone(),
-            untested: self.untested.clone(),
-            mistakes: self.mistakes.clone(),
-            faults: self.faults.clone(),
-            skipped: self.skipped.clone(),
-            elections: self.elections.clone(),
-            leaderships: self.leaderships.clone(),
-            service: self.service.clone(),
-            counters: self.counters.clone(),
-            simulated: self.simulated,
-            events: self.events,
-        }
-    }
-
     /// Whether the verdict is anything but a pass.
     pub fn failed(&self) -> bool {
         self.verdict != RunVerdict::Pass
@@ -323,11 +219,6 @@ impl Report {
         if self.failed() { self.assessment().reason() } else { None }
     }
 
-    /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.
-    pub fn stop_at_limit(&self) -> Option<&str> {
-        self.panicked.as_deref().filter(|message| message.starts_with(Outcome::AT_LIMIT))
-    }
-
     /// The command that makes this run again; none if it came from no file.
     pub fn replay(&self) -> Option<String> {
         let until = Invocation::current().until.map_or(String::new(), |time| format!(" --until {time}"));
@@ -336,7 +227,7 @@ impl Report {
 
     /// The command for the whole run with this subcommand, such as `explain`.
     pub fn command(&self, subcommand: &str) -> Option<String> {
-        let events = match self.livelock {
+        let events = match self.ending.livelock() {
             Some(Livelock::Events(most)) => format!(" --events {most}"),
             _ => Invocation::current().events.map_or(String::new(), |most| format!(" --events {most}")),
         };
@@ -447,6 +338,111 @@ impl Report {
     /// The group with the lowest share of operations done.
     pub fn least_served_group(&self) -> Option<&GroupService> {
         self.groups.iter().filter(|group| group.invoked > 0).min_by(|a, b| by_share(a, b))
+    }
+}
+
+/// For Squall's own crates. These functions may change in any release.
+impl Report {
+    /// The report on a run of `plan` that is over, without any [`Inquiries`].
+    pub fn new(plan: &Plan, judges: &Judges, outcome: &Outcome) -> Self {
+        Self::assemble(plan, judges, outcome, Assessment::new(plan, judges, outcome), Inquiries::default())
+    }
+
+    /// The report on a run that has been assessed. This finds the blame, and all further figures.
+    pub fn assemble(
+        plan: &Plan,
+        judges: &Judges,
+        outcome: &Outcome,
+        assessed: Assessment,
+        inquiries: Inquiries,
+    ) -> Self {
+        let (metrics, end) = (judges.metrics(), outcome.end);
+        let Blamed { outages, lags, slow_periods } = assessed.to_blame(plan, metrics).blamed();
+        let (account, election_record) = (metrics.account(end), metrics.election_record(plan, end));
+        let compared_from = election_record.start_of_comparison(&account, &assessed.faults);
+        Self {
+            scenario: plan.name.clone(),
+            about: plan.description(),
+            file: outcome.file.clone(),
+            seed: plan.seed,
+            implementation: plan.cluster.implementation,
+            parameters: parameters::of(plan),
+            traceback: judges.traceback.clone(),
+            has_early_acknowledgement: judges.has_early_acknowledgement(),
+            hidden: judges.hidden(),
+            effects: effects::of_run(plan, metrics, &assessed)
+                .into_iter()
+                .chain(inquiries.idle_bug)
+                .collect(),
+            orders: metrics.faults.orders.all(&metrics.memberships),
+            memberships: metrics.memberships.clone(),
+            election_record,
+            rivals: metrics.settled().rivals.all(end),
+            two_leaders: metrics.two_leaders(end),
+            clients: account.figures(),
+            groups: account.group_services(plan),
+            comparable: account.comparable_since(plan, &assessed.faults, compared_from),
+            over_time: account.over_time(),
+            client_outages: account.outages(),
+            outages,
+            slow_periods,
+            standstills: metrics.standstills(end),
+            lags,
+            laggards: metrics.laggards(end),
+            catch_ups: until_logs_diverged(metrics.catch_ups(end), &assessed.checks),
+            breakers: metrics.breakers(end),
+            inboxes: metrics.inboxes(&outcome.waiting),
+            utilisation: metrics.utilisation(end),
+            lost_writes: inquiries.lost_writes,
+            evidence: inquiries.evidence,
+            capacity: None,
+            coverage: inquiries.coverage,
+            timeline: inquiries.timeline,
+            expectations: judges.measured(&assessed),
+            verdict: assessed.verdict,
+            digest: assessed.digest,
+            ending: assessed.ending,
+            cut: assessed.cut,
+            nondeterminism: assessed.nondeterminism,
+            checks: assessed.checks,
+            waivers: assessed.waivers,
+            lacking: assessed.lacking,
+            untested: assessed.untested,
+            mistakes: assessed.mistakes,
+            faults: assessed.faults,
+            skipped: assessed.skipped,
+            elections: assessed.elections,
+            leaderships: assessed.leaderships,
+            service: assessed.service,
+            counters: assessed.counters,
+            simulated: assessed.simulated,
+            events: assessed.events,
+        }
+    }
+
+    /// A copy of the verdict and of the figures that an assessment has too.
+    pub fn assessment(&self) -> Assessment {
+        Assessment {
+            verdict: self.verdict,
+            digest: self.digest,
+            ending: self.ending.clone(),
+            cut: self.cut,
+            nondeterminism: self.nondeterminism.clone(),
+            checks: self.checks.clone(),
+            waivers: self.waivers.clone(),
+            expectations: self.expectations.clone(),
+            lacking: self.lacking.clone(),
+            untested: self.untested.clone(),
+            mistakes: self.mistakes.clone(),
+            faults: self.faults.clone(),
+            skipped: self.skipped.clone(),
+            elections: self.elections.clone(),
+            leaderships: self.leaderships.clone(),
+            service: self.service.clone(),
+            counters: self.counters.clone(),
+            simulated: self.simulated,
+            events: self.events,
+        }
     }
 }
 

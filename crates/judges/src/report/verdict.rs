@@ -1,6 +1,7 @@
-//! How a run ended, and the verdict on it.
+//! The verdict on a run.
 
 use super::data_safety::DATA_SAFETY;
+use super::ending::Ending;
 use crate::expect::expectations::{self, Excuse, Expected, Judgement};
 use crate::expect::waivers::Waiver;
 use serde::{Deserialize, Serialize};
@@ -21,36 +22,14 @@ pub struct Outcome {
     pub end: Time,
     /// How many events were taken from the queue.
     pub events: u64,
-    /// Why the run broke off, if it did: the message of the panic.
-    pub panicked: Option<String>,
-    /// Why it broke off without a panic, if it did.
-    pub livelock: Option<Livelock>,
-    /// Whether it was ended early, on purpose.
+    /// How it came to its end.
+    pub ending: Ending,
+    /// Whether it was meant to end before its scenario does.
     pub cut: bool,
     /// How a repeat of the run differed, if it did.
     pub nondeterminism: Option<String>,
     /// How many messages wait in the inbox of each node at the end; none where there are no inboxes.
     pub waiting: Vec<u64>,
-}
-
-impl Outcome {
-    /// The first words of the message of a run that needed more than Squall can simulate. Such a run has
-    /// only the verdict of the rules that it broke before.
-    pub const AT_LIMIT: &str = "stopped at a limit";
-
-    /// Whether the run has ended in that way.
-    pub fn is_at_limit(&self) -> bool {
-        self.panicked.as_ref().is_some_and(|message| message.starts_with(Self::AT_LIMIT))
-    }
-}
-
-/// Why a run has no end of its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Livelock {
-    /// Time stopped: events kept happening at one instant.
-    Instant,
-    /// It took as many events as it was allowed.
-    Events(u64),
 }
 
 /// The verdict on a run: the gravest thing that happened.
@@ -109,13 +88,13 @@ pub(super) fn gravest(
         RunVerdict::Nondeterminism
     } else if is_broken && !is_panic_alone {
         RunVerdict::Safety
-    } else if is_broken || outcome.panicked.is_some() && !outcome.is_at_limit() {
+    } else if is_broken || outcome.ending.failure().is_some() {
         RunVerdict::Panicked
-    } else if outcome.livelock.is_some() {
+    } else if outcome.ending.livelock().is_some() {
         RunVerdict::Livelock
     } else if any(Judgement::Failed) {
         RunVerdict::Expectation
-    } else if outcome.is_at_limit() || checks.iter().any(is_undecided) {
+    } else if outcome.ending.limit().is_some() || checks.iter().any(is_undecided) {
         RunVerdict::Undecided
     } else if any(Judgement::Vacuous) || is_empty {
         RunVerdict::Vacuous

@@ -150,7 +150,7 @@ impl Baseline {
         variant.events = limit.or(variant.events);
 
         let (trial, report, _) = run_variant(Judges::new(&variant).without_causes(), &self.plan, &variant);
-        if limit.is_some() && matches!(report.livelock, Some(Livelock::Events(_))) {
+        if limit.is_some() && matches!(report.ending.livelock(), Some(Livelock::Events(_))) {
             return None;
         }
 

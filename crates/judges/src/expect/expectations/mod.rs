@@ -94,6 +94,8 @@ pub struct Expected {
     pub verdict: Judgement,
     /// The evidence for the verdict.
     pub why: String,
+    /// The step at which it failed, such as "no leader", if it has several.
+    pub failed_step: Option<&'static str>,
     /// The figures behind the verdict.
     pub measured: Measured,
 }
@@ -106,9 +108,9 @@ impl Expected {
 
     /// The failed expectation, with the failed step if it has several.
     pub fn failure(&self) -> String {
-        match (self.expectation, settled::Step::labelling(&self.why)) {
-            (Expectation::Settled { .. }, Some(step)) => format!("{}: {}", self.text, step.label()),
-            _ => self.text.clone(),
+        match self.failed_step {
+            Some(step) => format!("{}: {step}", self.text),
+            None => self.text.clone(),
         }
     }
 }
@@ -142,6 +144,8 @@ pub enum Excuse {
 /// Why an expectation didn't hold.
 enum Miss {
     Failed(String),
+    /// An expectation with several steps has failed at this one.
+    FailedAt(settled::Step, String),
     Vacuous(String),
     Waived(String),
 }
@@ -286,17 +290,19 @@ impl Expectations {
         let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
             let run =
                 Run { end, view, election_timeout, moments, account, reigns, followed, checks, subject };
-            let (verdict, why) = match self.judge(*expectation, watch, &run) {
-                Ok(why) => (Judgement::Held, why),
-                Err(Miss::Failed(why)) => (Judgement::Failed, why),
-                Err(Miss::Vacuous(why)) => (Judgement::Vacuous, why),
-                Err(Miss::Waived(why)) => (Judgement::Waived, why),
+            let (verdict, failed_step, why) = match self.judge(*expectation, watch, &run) {
+                Ok(why) => (Judgement::Held, None, why),
+                Err(Miss::Failed(why)) => (Judgement::Failed, None, why),
+                Err(Miss::FailedAt(step, why)) => (Judgement::Failed, Some(step.label()), why),
+                Err(Miss::Vacuous(why)) => (Judgement::Vacuous, None, why),
+                Err(Miss::Waived(why)) => (Judgement::Waived, None, why),
             };
             Expected {
                 expectation: *expectation,
                 text: text.clone(),
                 verdict,
                 why,
+                failed_step,
                 measured: Measured::default(),
             }
         };

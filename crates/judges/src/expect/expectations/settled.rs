@@ -34,8 +34,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 /// A step that can fail.
 ///
-/// Its label is a key: the signatures of findings store it. The released [`Expected`](super::Expected) has no
-/// field for it, so it travels in front of the evidence, which can be worded freely.
+/// Its label is a key: the signatures of findings store it.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Step {
     Leads,
@@ -58,25 +57,6 @@ impl Step {
             Self::Drains => "queues",
             Self::Answers => "no service",
         }
-    }
-
-    /// The evidence behind the label of this step.
-    fn labelled(self, evidence: &str) -> String {
-        format!("{}: {evidence}", self.label())
-    }
-
-    /// The step whose label [`Step::labelled`] has put in front of this evidence.
-    pub(super) fn labelling(evidence: &str) -> Option<Self> {
-        let all = [
-            Self::Leads,
-            Self::Agrees,
-            Self::Commits,
-            Self::Serves,
-            Self::Rests,
-            Self::Drains,
-            Self::Answers,
-        ];
-        all.into_iter().find(|step| evidence.starts_with(&step.labelled("")))
     }
 }
 
@@ -268,7 +248,7 @@ impl Settled {
                 }
             };
         };
-        let (failed, lost) = (step.labelled(&evidence), settled.lost(run.view));
+        let (failed, lost) = (format!("{}: {evidence}", step.label()), settled.lost(run.view));
         let voters = run.view.latest_members.voters;
         let left = voters.iter().filter(|voter| !lost.contains(*voter)).count();
         if left <= voters.len() as usize / 2 {
@@ -277,7 +257,7 @@ impl Settled {
         }
         match not_held_up_to((settled.core, self.beset), since(run.reigns, settle.from)) {
             Some(why) => Err(Miss::Waived(format!("{why}; but {failed}"))),
-            None => Err(Miss::Failed(failed)),
+            None => Err(Miss::FailedAt(step, failed)),
         }
     }
 

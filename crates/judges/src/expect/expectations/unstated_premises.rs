@@ -55,7 +55,7 @@ impl UnstatedPremises {
     /// Waives a failed expectation if its premise did not hold.
     pub(super) fn excuse(&self, expectation: Expectation, judged: Judged) -> Judged {
         match (judged, self.unmet.iter().find(|(unmet, _)| *unmet == expectation)) {
-            (Err(Miss::Failed(_)), Some((_, why))) => Err(Miss::Waived(why.clone())),
+            (Err(Miss::Failed(_) | Miss::FailedAt(..)), Some((_, why))) => Err(Miss::Waived(why.clone())),
             (judged, _) => judged,
         }
     }
