@@ -8,10 +8,11 @@
 //! rate that patient clients get, and the backlog of the cold start may be enough to set that off.
 
 use super::Trial;
+use super::trial::ServiceTimes;
 use squall_core::plan::{Arrival, Implementation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::Run;
-use squall_judges::report::{PATIENCE, Window};
+use squall_judges::report::{ComparableService, PATIENCE, Window};
 
 /// A rate is served if clients have service for this share of the time.
 pub(super) const SERVED: f64 = 0.95;
@@ -55,10 +56,21 @@ impl ServedLoad {
 
     pub(crate) fn add(&mut self, run: &Trial) {
         if let Some((service, done)) = run.comparable.as_ref().and_then(|figures| figures.own_service()) {
-            self.seconds += Duration::from_nanos(service.observed_ns).as_secs_f64();
-            self.seconds_with_service += Duration::from_nanos(service.uptime_ns).as_secs_f64();
-            self.done += done as f64;
+            self.add_times(service, done);
         }
+    }
+
+    /// Adds a run of which only its service is known.
+    pub(crate) fn add_service(&mut self, service: &ComparableService) {
+        if let Some(own) = service.by_threshold.last() {
+            self.add_times(ServiceTimes::new(&own.figures), own.figures.done);
+        }
+    }
+
+    fn add_times(&mut self, service: ServiceTimes, done: u64) {
+        self.seconds += Duration::from_nanos(service.observed_ns).as_secs_f64();
+        self.seconds_with_service += Duration::from_nanos(service.uptime_ns).as_secs_f64();
+        self.done += done as f64;
     }
 
     fn has_service(&self) -> bool {

@@ -64,8 +64,7 @@ pub(super) fn run(
     let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, &warn));
     let mut troubles = Vec::from_iter(printer.and_then(|printer| printer.end().err()));
 
-    let Reported { mut report, judges, trouble } = checked.report(run, scenario.name(), 0, true);
-    report.capacity = scenario.capacity_under(&report);
+    let Reported { report, judges, trouble } = checked.report(run, scenario, 0);
     if arguments.check_determinism && trouble.is_none() && report.nondeterminism.is_none() {
         output.diagnose(&"determinism: the run was the same in a second process");
     }

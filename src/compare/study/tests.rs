@@ -264,7 +264,7 @@ fn all_forms_show_the_same() {
     let results = Results::new(&study, cells.iter().map(|(cell, samples)| (*cell, samples)));
     assert!(!results.are_complete());
     let document: serde_json::Value =
-        serde_json::from_str(&json(&results, Some(&squall_judges::report::Host { wall_ns: 7 })))
+        serde_json::from_str(&json(&results, Some(&squall_judges::report::Host { wall_ns: 7 })).to_string())
             .expect("JSON");
     let total = &document["study"]["cells"][1]["figures"][0];
     assert_eq!(

@@ -12,9 +12,7 @@ use squall_core::replica::GivenUp;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
 use squall_fuzzer::runner::{Hunt, Run, Unjudged};
-use squall_judges::report::{
-    Interruption, Point, Report, RunVerdict, option_for, program_for, with_other,
-};
+use squall_judges::report::{Interruption, Point, Report, RunVerdict, option_for, program_for, with_other};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
 use std::ops::Range;

@@ -182,7 +182,7 @@ fn all_forms_show_the_same_figures() {
         markdown::render(&report, &name, &Links::default(), None),
     );
     let plain = shown(&report, 160, false);
-    for figure in figures::table(&report.clone().into(), usize::MAX).rows {
+    for figure in figures::table(&report, usize::MAX).rows {
         let (name, value) = (&figure[0], &figure[1]);
         let row = format!("scope=\"row\">{name}</th><td data-name=\"value\" class=\"number\">{value}</td>");
         assert!(page.contains(&row), "{row}");

@@ -1,9 +1,12 @@
 //! One run of a scenario file, with the check that it is deterministic.
 
+use super::work::Scenario;
 use crate::system::second_process::Again;
 use squall_core::check::Verdict;
 use squall_fuzzer::runner::{self, Checkpoints, JudgedRun, Run};
-use squall_judges::report::{Assessment, Coverage, Effect, Inquiries, Judges, Reached, Report, Timeline};
+use squall_judges::report::{
+    Assessment, ComparableService, Coverage, Effect, Inquiries, Judges, Reached, Report, Timeline,
+};
 
 /// A run with the observers whose results go into its report.
 ///
@@ -17,6 +20,10 @@ pub(crate) struct CheckedRun<'plan> {
     pub(crate) coverage: Option<Coverage>,
     /// Set this for a report with pictures.
     pub(crate) timeline: Option<Timeline>,
+    /// Whether no other seed can test what this run misses.
+    pub(crate) is_alone: bool,
+    /// Whether the report is shown even if the run passes. Only a report that is shown has the capacity.
+    pub(crate) is_always_shown: bool,
 }
 
 /// The result of a [`CheckedRun`].
@@ -34,6 +41,8 @@ impl<'plan> CheckedRun<'plan> {
             checkpoints: uses_second_process.then(Checkpoints::default),
             coverage: None,
             timeline: None,
+            is_alone: true,
+            is_always_shown: true,
         }
     }
 
@@ -46,17 +55,10 @@ impl<'plan> CheckedRun<'plan> {
     }
 
     /// Checks that the run is deterministic, and reports it. `number` is its place among a command's runs.
-    /// If it `is_alone`, no other seed can test what it has missed.
-    pub(crate) fn report(
-        self,
-        mut run: JudgedRun<'plan>,
-        file: String,
-        number: u64,
-        is_alone: bool,
-    ) -> Reported {
-        let Self { again, checkpoints, coverage, timeline } = self;
+    pub(crate) fn report(self, mut run: JudgedRun<'plan>, scenario: &Scenario, number: u64) -> Reported {
+        let Self { again, checkpoints, coverage, timeline, is_alone, is_always_shown } = self;
         let plan = again.plan;
-        run.outcome.file = Some(file);
+        run.outcome.file = Some(scenario.name());
 
         let uses_second_process = checkpoints.is_some();
         let mut trouble = None;
@@ -77,7 +79,9 @@ impl<'plan> CheckedRun<'plan> {
             assessed.judge_alone();
         }
 
+        let capacity = |service: &ComparableService| scenario.capacity_with(service);
         let inquiries = Inquiries {
+            capacity: if is_always_shown || assessed.failed() { Some(&capacity) } else { None },
             coverage: coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan))),
             timeline: timeline.map(|timeline| timeline.all(run.outcome.end)),
             idle_bug: idle_bug(again, &assessed),

@@ -64,16 +64,14 @@ impl<'a> Ran<'a> {
         // With many seeds the folder gets a summary for each scenario, and nothing on single runs.
         let is_written = wanted.folder.is_some() && work.seeds.is_none();
         checked.timeline = is_written.then(|| Timeline::new(&plan));
+        checked.is_alone = work.seeds() == 1;
+        checked.is_always_shown = is_written || wanted.json;
         let mut recorder = is_written.then(Recorder::default);
 
         let run = checked.judge(again.run().maybe_observed_by(recorder.as_mut()));
-        let Reported { mut report, trouble, .. } =
-            checked.report(run, scenario.name(), number, work.seeds() == 1);
+        let Reported { report, trouble, .. } = checked.report(run, scenario, number);
 
         let is_shown = report.failed() && !wanted.json;
-        if is_shown || is_written || wanted.json {
-            report.capacity = scenario.capacity_under(&report);
-        }
         Self {
             scenario,
             figures: Figures::of(&report),

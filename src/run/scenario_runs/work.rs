@@ -1,13 +1,13 @@
 //! The scenarios and seeds to run.
 
 use crate::experiment::ranking::MOST_COMPARED;
-use crate::experiment::{ServedLoad, Trial, agreeing_with, capacity};
+use crate::experiment::{ServedLoad, agreeing_with, capacity};
 use crate::render::batch::NotRun;
 use crate::render::ci::Invalid;
 use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::slug_of;
 use squall_fuzzer::runner::is_standard_input;
-use squall_judges::report::Report;
+use squall_judges::report::ComparableService;
 use squall_language::scenario::Assignment;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -46,11 +46,11 @@ impl Scenario {
         *self.capacity.get_or_init(|| capacity(&self.plan))
     }
 
-    /// The capacity to state under the report of one of its runs.
-    pub(crate) fn capacity_under(&self, report: &Report) -> Option<u64> {
+    /// The capacity to state in the report of one of its runs, which had this service.
+    pub(crate) fn capacity_with(&self, service: &ComparableService) -> Option<u64> {
         let estimate = self.estimated_capacity()?;
         let mut served = ServedLoad::new(&self.plan);
-        served.add(&Trial::of(report));
+        served.add_service(service);
         agreeing_with(&[served], estimate)
     }
 

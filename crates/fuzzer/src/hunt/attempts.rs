@@ -148,7 +148,8 @@ fn without_recovery(hunt: &Hunt<'_>, first: RandomRun, after: Duration) -> Rando
 /// Whether a first attempt has reached its limit of events, although it may be a busy run and no flood.
 fn needs_more_events(hunt: &Hunt<'_>, first: &RandomRun) -> bool {
     let RandomRun { plan, report, .. } = first;
-    let has_reached_limit = hunt.events.is_none() && matches!(report.ending.livelock(), Some(Livelock::Events(_)));
+    let has_reached_limit =
+        hunt.events.is_none() && matches!(report.ending.livelock(), Some(Livelock::Events(_)));
     if !has_reached_limit || is_flood(plan, report.simulated) {
         return false;
     }

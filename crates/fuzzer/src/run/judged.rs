@@ -9,7 +9,10 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
 use squall_core::world::End;
-use squall_judges::report::{Assessment, Evidence, Inquiries, Judges, LastRecords, Livelock, LostWrites, Outcome, Report, WriteAudit, Ending};
+use squall_judges::report::{
+    Assessment, Ending, Evidence, Inquiries, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
+    WriteAudit,
+};
 use std::borrow::Cow;
 use std::num::NonZeroU64;
 
@@ -90,7 +93,7 @@ impl<'plan> Run<'plan, '_> {
             Ok(End { digest, events, time, livelock, waiting, .. }) => {
                 let most = plan.events.map(NonZeroU64::get).filter(|most| events >= *most);
                 let kind = most.map_or(Livelock::Instant, Livelock::Events);
-let ending = if livelock { Ending::Livelock(kind) } else { Ending::Finished };
+                let ending = if livelock { Ending::Livelock(kind) } else { Ending::Finished };
                 Outcome { digest, end: time, events, ending, cut, waiting, ..Outcome::default() }
             }
             Err(panicked) => {
@@ -147,7 +150,7 @@ impl JudgedRun<'_> {
 
     /// The report for a caller that has assessed the run, and has made inquiries of its own. This adds the
     /// evidence and the lost writes to them.
-    pub fn report_from(&self, assessed: Assessment, inquiries: Inquiries) -> Report {
+    pub fn report_from(&self, assessed: Assessment, inquiries: Inquiries<'_>) -> Report {
         let lost_writes = self.lost_writes(&assessed);
         let inquiries = Inquiries { evidence: self.evidence(), lost_writes, ..inquiries };
         Report::assemble(&self.plan, &self.judges, &self.outcome, assessed, inquiries)

@@ -1,8 +1,10 @@
 //! What a run showed, as one value. This module also lists all that the crate offers.
 //!
-//! [`Judges`] watches a run; [`Report`] is made from it when the run is over. Sums are integers, and floats
-//! appear only in rendering. The forms for people and programs are in the crate `squall`. Only [`Host`],
-//! which is passed to a form, depends on the machine.
+//! [`Judges`] watches a run. When it is over, an [`Assessment`] gives the verdict, which is all that fuzzing,
+//! shrinking and tables need. A [`Report`] adds the blame and everything else that the program prints.
+//!
+//! Sums are integers, and floats appear only in rendering. The forms for people and programs are in the crate
+//! `squall`. Only [`Host`], which is passed to a form, depends on the machine.
 
 mod assessment;
 mod coverage;

@@ -190,16 +190,20 @@ pub struct Report {
 }
 
 /// The parts of a report that the judges can't tell. Each takes an observer of its own or a further run.
-#[derive(Debug, Default)]
+#[derive(Default)]
 #[expect(missing_docs, reason = "`Report` documents the same fields")]
-pub struct Inquiries {
+pub struct Inquiries<'a> {
     pub lost_writes: Option<LostWrites>,
     pub evidence: Option<Evidence>,
     pub coverage: Option<Reached>,
     pub timeline: Option<Timelines>,
     /// A deliberate break of Raft that changed nothing. It becomes the last of the report's effects.
     pub idle_bug: Option<Effect>,
+    pub capacity: Option<&'a EstimateCapacity<'a>>,
 }
+
+/// Estimates a capacity that agrees with the service of one run.
+type EstimateCapacity<'a> = dyn Fn(&ComparableService) -> Option<u64> + 'a;
 
 /// Measurements that differ between machines and between runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -354,12 +358,13 @@ impl Report {
         judges: &Judges,
         outcome: &Outcome,
         assessed: Assessment,
-        inquiries: Inquiries,
+        inquiries: Inquiries<'_>,
     ) -> Self {
         let (metrics, end) = (judges.metrics(), outcome.end);
         let Blamed { outages, lags, slow_periods } = assessed.to_blame(plan, metrics).blamed();
         let (account, election_record) = (metrics.account(end), metrics.election_record(plan, end));
         let compared_from = election_record.start_of_comparison(&account, &assessed.faults);
+        let comparable = account.comparable_since(plan, &assessed.faults, compared_from);
         Self {
             scenario: plan.name.clone(),
             about: plan.description(),
@@ -381,7 +386,6 @@ impl Report {
             two_leaders: metrics.two_leaders(end),
             clients: account.figures(),
             groups: account.group_services(plan),
-            comparable: account.comparable_since(plan, &assessed.faults, compared_from),
             over_time: account.over_time(),
             client_outages: account.outages(),
             outages,
@@ -395,7 +399,8 @@ impl Report {
             utilisation: metrics.utilisation(end),
             lost_writes: inquiries.lost_writes,
             evidence: inquiries.evidence,
-            capacity: None,
+            capacity: inquiries.capacity.and_then(|estimate| estimate(&comparable)),
+            comparable,
             coverage: inquiries.coverage,
             timeline: inquiries.timeline,
             expectations: judges.measured(&assessed),
