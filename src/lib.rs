@@ -90,29 +90,20 @@
 //! [`Journal`](replica::Journal) keeps a log for you. [`cli::main_with`] gives your Raft all commands of the
 //! program.
 //!
-//! # How a run is made
-//!
-//! A run depends only on a scenario and a seed:
-//!
-//! ```text
-//! scenario (RON) + seed -> plan -> world -> records -> checkers, metrics -> report
-//!                                  |
-//!                                  host = cpu + disk + calls + state machine + Box<dyn Replica>
-//! ```
-//!
 //! # The modules
 //!
 //! | To | Use |
 //! |---|---|
-//! | test an implementation with scenarios and random runs | [`testing`], [`replica`] |
-//! | read a scenario | [`scenario`], [`plan`] |
-//! | control a run step by step, or look at its records | [`runner`], [`world`], [`trace`] |
-//! | judge it | [`report`], [`check`], [`property`], [`history`] |
-//! | draw random runs and shrink their failures | [`fuzz`] |
-//! | read Squall's Raft, or choose another | [`raft`], [`adapters`] |
+//! | make a run, or a table of failure modes | [`Run`], [`Fuzzer`] |
+//! | read, edit and write a scenario | [`scenario`], [`plan`] |
+//! | see what a run showed | [`report`], [`check`], [`trace`] |
+//! | connect your own Raft | [`replica`], [`ids`], [`time`], [`rng`] |
+//! | test it, or compare it with ours | [`testing`], [`cli`], [`raft`] |
 //!
-//! ARCHITECTURE.md in the repository has the map of the crates behind these paths.
+//! Structs may get fields and enums variants in any release, so use `..` and `_` in patterns. Some fields hold
+//! details whose types have no name here, which you can read all the same. The crates `squall-*` are internal.
 
+// The program. ARCHITECTURE.md has the map.
 #[cfg(feature = "program")]
 pub mod cli;
 #[cfg(feature = "program")]
@@ -121,7 +112,8 @@ mod compare;
 mod experiment;
 #[cfg(feature = "program")]
 mod explain;
-pub mod fuzz;
+#[cfg(feature = "program")]
+mod fuzz;
 #[cfg(feature = "program")]
 mod import;
 #[cfg(feature = "program")]
@@ -131,15 +123,170 @@ mod run;
 #[cfg(feature = "program")]
 mod system;
 
-pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 pub use squall_fuzzer::runner::{JudgedRun, Run};
-pub use squall_fuzzer::testing;
 pub use squall_fuzzer::{FailureMode, FuzzReport, Fuzzer};
-pub use squall_language::{adapters, scenario};
 
-pub use squall_core::{history, trace};
-pub use squall_fuzzer::runner;
-pub use squall_judges::report;
+/// Scenario files: RON text in, a [`Plan`](plan::Plan) or a list of errors out; and back.
+///
+/// ```
+/// let text = r#"(format: 1, name: "idle", duration: "5s", cluster: (voters: 3))"#;
+/// let (mut plan, _warnings) = squall::scenario::read(text)?;
+///
+/// plan.cluster.raft.pre_vote = true;
+/// assert!(squall::scenario::write(&plan).contains("pre_vote: true"));
+///
+/// let text = text.replace("voters", "voter");
+/// let errors = squall::scenario::read(&text).expect_err("no scenario");
+/// assert!(errors.render("idle.ron", &text, false).contains("did you mean `voters`?"));
+/// # Ok::<(), squall::scenario::Errors>(())
+/// ```
+pub mod scenario {
+    pub use squall_language::scenario::{Errors, Problem, Warning, read, write};
+
+    /// The files that come with Squall.
+    pub mod shipped {
+        pub use squall_language::scenario::shipped::{Shipped, all, find};
+    }
+}
+
+/// A scenario as plain data. Start at [`Plan`](plan::Plan), which mirrors the file: the setting
+/// `cluster.rpc.forward` is the field `cluster.rpc.forward`.
+///
+/// These types grow with the language. So [read](scenario::read) a plan and change its fields, instead of
+/// writing its structs out. Only reading validates: to check a changed plan, write it and read it again.
+pub mod plan {
+    pub use squall_core::plan::{Found, Name, Plan, Strict};
+
+    // `cluster`
+    pub use squall_core::plan::{
+        Breaker, Cluster, Cpu, Disk, Implementation, Integrity, Lanes, Logs, Overrides, Rpc, System, WhenFull,
+    };
+
+    // `network`
+    pub use squall_core::plan::{Link, Network, Site, Transport};
+
+    // `clients`
+    pub use squall_core::plan::{
+        Arrival, Backoff, Budget, ClientGroup, Clients, GroupName, Jitter, Mix, Request, Sessions,
+    };
+
+    // `faults`, `storm` and `settle`
+    pub use squall_core::plan::{
+        Action, Core, Corruption, DiskPart, Edge, End, Fault, Milestone, Settle, Shape, Start, Storm,
+        StormTrigger, Target, Trigger, Tuning,
+    };
+
+    // `expect`
+    pub use squall_core::plan::{Event, Expectation, Goodput, Moment, Premise, Span};
+}
+
+/// What a run showed. Start at [`Report`](report::Report).
+pub mod report {
+    // The verdict, and what it rests on.
+    pub use squall_judges::report::{
+        Evidence, Expected, Judgement, Livelock, LostWrites, Report, RunVerdict, Untested, Waiver,
+    };
+
+    // Faults, leaders and followers.
+    pub use squall_judges::report::{CatchUp, Cause, Counters, Election, FaultSpan, Lag, Leadership};
+
+    // The service that clients got, and why.
+    pub use squall_judges::report::{
+        Blame, ClientOutage, GroupService, Outage, Served, ServiceFigures, Share, Summary, Window,
+    };
+}
+
+/// The safety rules, and the verdict of a run on each.
+pub mod check {
+    pub use squall_core::check::{Check, Property, Verdict, Violation};
+}
+
+/// The records of a run. Squall keeps none: give an [`Observer`](trace::Observer) to
+/// [`Run::observed_by`], and it sees each as it is made.
+///
+/// ```
+/// use squall::trace::{Body, Observer, Record};
+///
+/// struct Messages(u64);
+///
+/// impl Observer for Messages {
+///     fn observe(&mut self, record: &Record) {
+///         self.0 += u64::from(matches!(record.body, Body::Sent { .. }));
+///     }
+/// }
+///
+/// # let (plan, _) = squall::scenario::read(squall::scenario::shipped::find("leader-crash")[0].text)?;
+/// let mut messages = Messages(0);
+/// squall::Run::new(&plan).observed_by(&mut messages).judge();
+/// assert!(messages.0 > 0);
+/// # Ok::<(), squall::scenario::Errors>(())
+/// ```
+pub mod trace {
+    pub use squall_core::trace::{Body, Digest, Note, Observer, Record};
+
+    // The parts of records.
+    pub use squall_core::trace::{
+        ActionKind, BreakerState, CorruptionKind, Denial, FaultSource, Forgery, Loss, Operation, Outcome,
+        Rejection, StopReason,
+    };
+}
+
+/// The interface to your own Raft. [`Replica`](replica::Replica) has its rules, and
+/// `docs/bring-your-own.md` in the repository is the guide.
+pub mod replica {
+    // What you implement.
+    pub use squall_core::replica::{Replica, Software};
+
+    // What a node starts with.
+    pub use squall_core::replica::{
+        Base, Boot, Bug, Changes, Flow, HardState, Members, Membership, Options, Quirks, ReadBy, Reads,
+        Recovered, Snapshot, Unrecoverable, Voters,
+    };
+
+    // What it is given in a step.
+    pub use squall_core::replica::{Change, Entries, Entry, EntryKind, Input, Order};
+
+    // What it answers.
+    pub use squall_core::replica::{
+        Abort, Bytes, ChangeStep, Effect, Effects, NoChange, NoTransfer, NodeState, ReadRight, Refusal, Role,
+        Status, Topic, TransferStep, VoteRefusal, Write,
+    };
+
+    // What the software says about itself and its messages.
+    pub use squall_core::replica::{Call, Class, Content, Flaw, Function, Hidden, Rule};
+
+    // Ready-made parts of an adapter.
+    pub use squall_core::replica::{Journal, MEMBERSHIP_CHANGES, Silent, guarded, numbers};
+}
+
+/// A type for each thing that is numbered, so that a term can't be used as an index.
+pub mod ids {
+    pub use squall_core::ids::{
+        Address, CallId, ClientId, Index, NodeId, NodeSet, OperationId, RecordId, RequestId, Term, WriteId,
+    };
+}
+
+/// Virtual time in nanoseconds. [`Time`](time::Time) orders the events of a run. A replica sees only
+/// [`LocalTime`](time::LocalTime), which the clock of its machine shows.
+pub mod time {
+    pub use squall_core::time::{Duration, LocalTime, Time};
+}
+
+/// Seeded randomness. A replica takes all of its own from the [`Stream`](rng::Stream) that it boots with.
+pub mod rng {
+    pub use squall_core::rng::{Distribution, Expansion, Rate, Stream, below};
+}
+
+/// Scenarios and random runs as the tests of your crate. Start at [`Storm`](testing::Storm).
+pub mod testing {
+    pub use squall_fuzzer::fuzz::{Failure, Signature};
+    pub use squall_fuzzer::testing::{Found, Storm};
+}
+
+/// Squall's own Raft.
+pub mod raft {
+    pub use squall_core::raft::RaftSoftware;
+}
 
 /// Parts of the program that its own tests and benchmarks need.
 #[cfg(feature = "program")]

@@ -185,7 +185,7 @@ impl Terminal<'_> {
     }
 
     /// The same page, which opens at this time.
-    pub fn page_at(&self, plan: &Plan, time: crate::time::Time) -> String {
+    pub fn page_at(&self, plan: &Plan, time: squall_core::time::Time) -> String {
         run_page::of_lab(plan, Some(time))
     }
 }

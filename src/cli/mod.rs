@@ -1,10 +1,10 @@
-//! The program: arguments, output, exit codes.
-//!
-//! **A command parses its arguments, calls its subject, and prints the result.** Whatever computes, searches
-//! or lays out a report lives in a module beside this one, which knows nothing of `Output`, `Failure` or
-//! `Status`. Where such a module has something to say on the way, the command hands it a function.
-//!
-//! Results go to standard output, diagnostics and progress to standard error.
+//! The program `squall`. [`main_with`] gives your own Raft all of its commands.
+
+// A command parses its arguments, calls its subject, and prints the result. Whatever computes, searches
+// or lays out a report lives in a module beside this one, which knows nothing of `Output`, `Failure` or
+// `Status`. Where such a module has something to say on the way, the command hands it a function.
+//
+// Results go to standard output, diagnostics and progress to standard error.
 
 mod access;
 mod advise;
@@ -270,6 +270,7 @@ pub fn main_with(name: &'static str, software: SharedSoftware) -> ExitCode {
 }
 
 /// Runs the program with a way to find software that does not come with Squall.
+#[doc(hidden)]
 pub fn main_with_guests(guests: &'static dyn Guests) -> ExitCode {
     adapters::invite(guests);
     main()

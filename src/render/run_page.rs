@@ -35,7 +35,7 @@ pub(crate) fn recorded(plan: &Plan) -> (Report, Recorder) {
 }
 
 /// Runs a plan with a solution of the Raft lab, and returns its page.
-pub(crate) fn of_lab(plan: &Plan, opens_at: Option<crate::time::Time>) -> String {
+pub(crate) fn of_lab(plan: &Plan, opens_at: Option<squall_core::time::Time>) -> String {
     let mut recorder = Recorder::for_lab().opening_at(opens_at);
     let report = Run::new(plan).observed_by(&mut recorder).judge().report();
     of_run(plan, &report, recorder)

@@ -19,7 +19,6 @@ DOCUMENTED = {
     "front_page": FRONT_PAGE,
     "cli": "src/cli/mod.rs",
     "testing": "crates/fuzzer/src/testing.rs",
-    "scenario": "crates/language/src/scenario/mod.rs",
 }
 
 # The files in examples/ that the guide points to. Of other-crates, these are the two adapters.

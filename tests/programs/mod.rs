@@ -3,7 +3,7 @@
 //! Only a documented break may edit the files of this folder: see tests/README.md.
 
 mod doc_comments;
-#[expect(dead_code, unused_imports, reason = "it only has to compile")]
+#[expect(dead_code, reason = "it only has to compile")]
 mod names;
 #[path = "primary-with-backups.rs"]
 #[expect(dead_code, reason = "its program is not run here")]

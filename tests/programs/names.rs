@@ -9,12 +9,6 @@ use squall::report::{Election, Report, ServiceFigures};
 use squall::testing::Storm;
 use squall::time::{Duration, LocalTime};
 
-// The table of modules on the front page of `cargo doc`.
-use squall::{
-    adapters, check, fuzz, history, plan, property, raft, replica, report, runner, scenario, testing, trace,
-    world,
-};
-
 const RULES: &[Rule] = &[Rule::new("one owner", "a lock has at most one owner")];
 
 struct MyRaft;

@@ -1,21 +1,4 @@
 //! Scenarios and random runs as tests of a crate, for Squall's Raft or your own implementation.
-//!
-//! ```no_run
-//! # use squall_fuzzer as squall;
-//! use squall::testing::Storm;
-//!
-//! // In a `#[test]` each:
-//! Storm::squall().scenarios("scenarios");
-//! Storm::squall().fuzz("default", 0..100);
-//! Storm::squall().learning().fuzz("default", 0..2000);
-//! ```
-//!
-//! Failed runs are repeated, and so are some that pass: software that is not deterministic fails too, because
-//! its failures can't be reproduced.
-//!
-//! A failed test panics with the verdict, its evidence and the command that runs it again. The environment
-//! variable `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed
-//! again.
 
 use crate::draw::features::Drawn;
 use crate::hunt::hunter::Hunter;
@@ -63,6 +46,23 @@ const FAILS_SOMETIMES: &str = "\
 ";
 
 /// Runs scenarios and random runs with one implementation.
+///
+/// ```no_run
+/// # use squall_fuzzer as squall;
+/// use squall::testing::Storm;
+///
+/// // In a `#[test]` each:
+/// Storm::squall().scenarios("scenarios");
+/// Storm::squall().fuzz("default", 0..100);
+/// Storm::squall().learning().fuzz("default", 0..2000);
+/// ```
+///
+/// Failed runs are repeated, and so are some that pass: software that is not deterministic fails too, because
+/// its failures can't be reproduced.
+///
+/// A failed test panics with the verdict, its evidence and the command that runs it again. The environment
+/// variable `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed
+/// again.
 #[derive(Clone, Copy)]
 pub struct Storm {
     software: Option<SharedSoftware>,

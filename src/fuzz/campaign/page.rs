@@ -11,7 +11,7 @@ use squall_judges::report::format::{count, counted, moment, short};
 use std::collections::BTreeMap;
 
 /// For each way of failing the smallest scenario: its file's name, and its text.
-pub type Smallest = BTreeMap<Signature, (String, String)>;
+pub(crate) type Smallest = BTreeMap<Signature, (String, String)>;
 
 impl Campaign {
     /// The summary as a self-contained page, with the smallest scenario of each way of failing. `lacking`

@@ -28,7 +28,7 @@ const FORMAT: u32 = 1;
 /// Describes the runs of a results file, so that only results of one campaign are merged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Header {
+pub(crate) struct Header {
     /// The format of the file.
     results: u32,
     /// The version of Squall that made the runs, with the package of a guest.
@@ -86,7 +86,7 @@ struct Asked {
 
 /// Why two results files can't be merged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Mismatch {
+pub(crate) enum Mismatch {
     /// They were made by different versions.
     #[error("one was made by Squall {0}, the other by {1}")]
     Version(String, String),
@@ -125,7 +125,7 @@ pub enum Mismatch {
 impl Header {
     /// The header for runs of these seeds. `named` is the profile as written in the command, `text` its
     /// content.
-    pub fn new(
+    pub(crate) fn new(
         profile: &str,
         named: &str,
         text: &str,
@@ -164,7 +164,7 @@ impl Header {
     ///
     /// # Errors
     /// If it is no header, has another format, or was edited.
-    pub fn parse(line: &str) -> Result<Self, String> {
+    pub(crate) fn parse(line: &str) -> Result<Self, String> {
         #[derive(Deserialize)]
         struct Format {
             results: u32,
@@ -187,7 +187,7 @@ impl Header {
     }
 
     /// The first line of the file.
-    pub fn line(&self) -> String {
+    pub(crate) fn line(&self) -> String {
         line(self)
     }
 
@@ -211,17 +211,17 @@ impl Header {
     }
 
     /// How the plans were chosen.
-    pub const fn strategy(&self) -> Strategy {
+    pub(crate) const fn strategy(&self) -> Strategy {
         if self.learning { Strategy::Learning } else { Strategy::Blind }
     }
 
     /// The ranges of seeds, in order.
-    pub fn ranges(&self) -> Vec<Range<u64>> {
+    pub(crate) fn ranges(&self) -> Vec<Range<u64>> {
         self.ranges.iter().map(|asked| asked.from..asked.to).collect()
     }
 
     /// Whether the file should contain this seed.
-    pub fn asks_for(&self, seed: u64) -> bool {
+    pub(crate) fn asks_for(&self, seed: u64) -> bool {
         let asked = self.ranges.iter().any(|asked| (asked.from..asked.to).contains(&seed));
         asked && self.shard().is_ok_and(|shard| shard.has(seed))
     }
@@ -230,7 +230,7 @@ impl Header {
     ///
     /// # Errors
     /// If they are of different campaigns.
-    pub fn join(self, other: Self) -> Result<Self, Mismatch> {
+    pub(crate) fn join(self, other: Self) -> Result<Self, Mismatch> {
         self.same_runs(&other)?;
         let mut ranges = [self.ranges, other.ranges].concat();
         ranges.sort_shared();
@@ -246,7 +246,7 @@ impl Header {
     }
 
     /// The header of these results as a merged file.
-    pub fn whole(self) -> Self {
+    pub(crate) fn whole(self) -> Self {
         Self { shard: None, ..self }
     }
 
@@ -254,7 +254,7 @@ impl Header {
     ///
     /// # Errors
     /// If they differ.
-    pub fn is_continued_by(&self, other: &Self) -> Result<(), Mismatch> {
+    pub(crate) fn is_continued_by(&self, other: &Self) -> Result<(), Mismatch> {
         self.same_runs(other)?;
         if self.build.as_deref() == Some(build::UNKNOWN) {
             return Err(Mismatch::UnknownBuild);
@@ -363,7 +363,7 @@ fn hash(text: &str) -> String {
 
 /// Finds missing seeds. The existing ones have to be passed in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Missing {
+pub(crate) struct Missing {
     /// Ranges beyond the last seed passed.
     ahead: VecDeque<Range<u64>>,
     missing: Vec<Range<u64>>,
@@ -371,12 +371,12 @@ pub struct Missing {
 
 impl Missing {
     /// All seeds of these ranges, which have to be in order.
-    pub fn of(ranges: Vec<Range<u64>>) -> Self {
+    pub(crate) fn of(ranges: Vec<Range<u64>>) -> Self {
         Self { ahead: ranges.into(), missing: Vec::new() }
     }
 
     /// Marks a seed as existing.
-    pub fn is_there(&mut self, seed: u64) {
+    pub(crate) fn is_there(&mut self, seed: u64) {
         while let Some(range) = self.ahead.pop_front() {
             self.lacks(range.start..range.end.min(seed));
             if seed < range.end {
@@ -387,7 +387,7 @@ impl Missing {
     }
 
     /// The missing seeds, in order.
-    pub fn end(mut self) -> Vec<Range<u64>> {
+    pub(crate) fn end(mut self) -> Vec<Range<u64>> {
         while let Some(range) = self.ahead.pop_front() {
             self.lacks(range);
         }
@@ -463,11 +463,32 @@ mod tests {
         let one = || header(0, 10, "1/2");
         let error = |other: Header| one().join(other).unwrap_err().to_string();
         assert!(error(Header { version: "9".into(), ..one() }).contains("made by Squall"));
-        let other = Header::new("other", "mine.ron", "(format: 1)", &Seeds::all(0..10), false, None);
+        let other = Header::new(
+            "other",
+            "mine.ron",
+            "(format: 1)",
+            &Seeds { range: 0..10, shard: Shard::WHOLE },
+            false,
+            None,
+        );
         assert_eq!(error(other), "one has the profile mine, the other other");
-        let other = Header::new("mine", "mine.ron", "(format: 1,)", &Seeds::all(0..10), false, None);
+        let other = Header::new(
+            "mine",
+            "mine.ron",
+            "(format: 1,)",
+            &Seeds { range: 0..10, shard: Shard::WHOLE },
+            false,
+            None,
+        );
         assert!(error(other).contains("different versions of the profile mine"));
-        let other = Header::new("mine", "mine.ron", "(format: 1)", &Seeds::all(0..10), true, None);
+        let other = Header::new(
+            "mine",
+            "mine.ron",
+            "(format: 1)",
+            &Seeds { range: 0..10, shard: Shard::WHOLE },
+            true,
+            None,
+        );
         assert!(error(other).contains("--coverage"));
         assert!(error(Header { events: NonZeroU64::new(9), ..one() }).contains("--events"));
         for (from, to) in [(5, 15), (2, 3), (0, 9), (0, 11)] {

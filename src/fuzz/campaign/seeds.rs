@@ -101,7 +101,7 @@ impl fmt::Display for Shard {
 
 /// The seeds of a range that belong to a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Seeds {
+pub(crate) struct Seeds {
     /// The range.
     pub range: Range<u64>,
     /// The shard.
@@ -109,13 +109,8 @@ pub struct Seeds {
 }
 
 impl Seeds {
-    /// All seeds of a range.
-    pub const fn all(range: Range<u64>) -> Self {
-        Self { range, shard: Shard::WHOLE }
-    }
-
     /// Number of seeds.
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.shard.count_below(self.range.end).saturating_sub(self.shard.count_below(self.range.start))
     }
 
@@ -123,7 +118,7 @@ impl Seeds {
     ///
     /// # Panics
     /// If the index is too large.
-    pub fn nth(&self, number: u64) -> u64 {
+    pub(crate) fn nth(&self, number: u64) -> u64 {
         assert!(number < self.count(), "there are {} seeds", self.count());
         let place = self.shard.count_below(self.range.start) + number;
         let Shard { number, of, together } = self.shard;

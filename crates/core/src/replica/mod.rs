@@ -1,46 +1,4 @@
-//! The interface between Squall and an implementation of Raft.
-//!
-//! A [`Replica`] is a state machine without input or output of its own. The host steps it with one [`Input`]
-//! at a time, and the replica answers by filling [`Effects`]: messages to send, bytes to write, entries to
-//! apply. It never sees a network, a disk, a thread, or a clock other than the time that it is given. So its
-//! behaviour is a function of its inputs and of one random stream.
-//!
-//! Three rules:
-//!
-//! - **A send names the write that it must wait for** ([`Effect::Send`]'s `after`). The host holds the
-//!   message until that write is durable. Writes become durable in order: [`Input::Persisted`] covers all
-//!   earlier ones.
-//! - **Deadlines instead of ticks**: after each step [`Effects::deadline`] says when the replica wants
-//!   [`Input::Wake`]. After a wake it lies beyond `now`.
-//! - **Requests are tied to entries**: [`Effect::Accepted`] names the index and term of the entry for a
-//!   request. The host answers the client when that index is applied.
-//!
-//! # What stands between the network and a replica
-//!
-//! A replica gets every message in every role, so that its own checks are tested. Only Squall's own Raft has
-//! its messages filtered by role ([`Software::has_access_by_role`]), and half of its random runs turn that
-//! filter off. The host still acts in these places:
-//!
-//! - It drops a message with a wrong checksum, key, cluster id or address, as a transport does. With
-//!   `integrity: Unchecked` corrupted messages get through.
-//! - It drops a message that [`Software::classify`] does not know, because no checker could judge it. The
-//!   report has a note if a node sent such a message.
-//! - It lets [`Software::examine`] reject a corrupted or forged message. That method is the software's own
-//!   check, and never sees an intact message. For a WebAssembly module it rejects only terms that are 2^40
-//!   ahead.
-//! - It holds a message back until the write that the message names is durable, so a crash before then loses
-//!   the message. A message that names no write leaves at once.
-//! - It keeps the sessions and the state machine, and answers clients, so that the same checkers can judge
-//!   all implementations. A command that a client repeats does reach the log.
-//! - If a follower refuses a command as busy, the host sends the client on to the leader. Otherwise the
-//!   client would keep asking that follower.
-//! - A WebAssembly module is not started from a blank disk, and its node refuses all requests, because a Raft
-//!   that has forgotten its votes is unsafe by design. The fault `Amnesia` starts the module anyway.
-//! - Software that lacks membership changes is not started on spare machines. It could never join there, and
-//!   would only campaign.
-//! - `rpc.breaker`, `rpc.send_queue`, `rpc.forward`, `local_reads` and a full inbox take messages away. They
-//!   model the process around Raft, and act only if the scenario or profile has them. A breaker lets entries
-//!   through if they are the software's only heartbeats.
+//! The interface between Squall and an implementation of Raft. [`Replica`] has its rules.
 
 mod checked;
 mod connection;
@@ -239,6 +197,48 @@ pub enum Flaw {
 }
 
 /// The protocol state of one node.
+///
+/// A replica is a state machine without input or output of its own. The host steps it with one [`Input`]
+/// at a time, and the replica answers by filling [`Effects`]: messages to send, bytes to write, entries to
+/// apply. It never sees a network, a disk, a thread, or a clock other than the time that it is given. So its
+/// behaviour is a function of its inputs and of one random stream.
+///
+/// Three rules:
+///
+/// - **A send names the write that it must wait for** ([`Effect::Send`]'s `after`). The host holds the
+///   message until that write is durable. Writes become durable in order: [`Input::Persisted`] covers all
+///   earlier ones.
+/// - **Deadlines instead of ticks**: after each step [`Effects::deadline`] says when the replica wants
+///   [`Input::Wake`]. After a wake it lies beyond `now`.
+/// - **Requests are tied to entries**: [`Effect::Accepted`] names the index and term of the entry for a
+///   request. The host answers the client when that index is applied.
+///
+/// # What stands between the network and a replica
+///
+/// A replica gets every message in every role, so that its own checks are tested. Only Squall's own Raft has
+/// its messages filtered by role ([`Software::has_access_by_role`]), and half of its random runs turn that
+/// filter off. The host still acts in these places:
+///
+/// - It drops a message with a wrong checksum, key, cluster id or address, as a transport does. With
+///   `integrity: Unchecked` corrupted messages get through.
+/// - It drops a message that [`Software::classify`] does not know, because no checker could judge it. The
+///   report has a note if a node sent such a message.
+/// - It lets [`Software::examine`] reject a corrupted or forged message. That method is the software's own
+///   check, and never sees an intact message. For a WebAssembly module it rejects only terms that are 2^40
+///   ahead.
+/// - It holds a message back until the write that the message names is durable, so a crash before then loses
+///   the message. A message that names no write leaves at once.
+/// - It keeps the sessions and the state machine, and answers clients, so that the same checkers can judge
+///   all implementations. A command that a client repeats does reach the log.
+/// - If a follower refuses a command as busy, the host sends the client on to the leader. Otherwise the
+///   client would keep asking that follower.
+/// - A WebAssembly module is not started from a blank disk, and its node refuses all requests, because a Raft
+///   that has forgotten its votes is unsafe by design. The fault `Amnesia` starts the module anyway.
+/// - Software that lacks membership changes is not started on spare machines. It could never join there, and
+///   would only campaign.
+/// - `rpc.breaker`, `rpc.send_queue`, `rpc.forward`, `local_reads` and a full inbox take messages away. They
+///   model the process around Raft, and act only if the scenario or profile has them. A breaker lets entries
+///   through if they are the software's only heartbeats.
 pub trait Replica {
     /// Handles one input at the local time `now`, which never goes back, and appends its effects to `out`.
     fn step(&mut self, now: LocalTime, input: Input<'_>, out: &mut Effects);

@@ -5,21 +5,6 @@
 //! described in `schema`. `validate` checks what these say together, and makes the plan. Each step collects
 //! as many mistakes as it can, with their places and remedies; only the first mistake of syntax, since it
 //! hides what follows. `rewrite` finds the remedy for a value of the wrong form.
-//!
-//! ```
-//! # use squall_language as squall;
-//! let text = r#"(format: 1, name: "idle", duration: "5s", cluster: (voters: 3))"#;
-//! let (plan, warnings) = squall::scenario::read(text).expect("a scenario");
-//! assert_eq!(plan.cluster.voters, 3);
-//! assert!(warnings.is_empty());
-//! assert_eq!(squall::scenario::read(&squall::scenario::write(&plan)), Ok((plan, warnings)));
-//!
-//! let text = text.replace("voters", "voter");
-//! let errors = squall::scenario::read(&text).expect_err("no scenario");
-//! let shown = errors.render("idle.ron", &text, false);
-//! assert!(shown.contains("unknown field `voter` in `cluster`"));
-//! assert!(shown.contains("did you mean `voters`?"));
-//! ```
 
 mod assignment;
 mod changes;
