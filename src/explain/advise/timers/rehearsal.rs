@@ -40,12 +40,6 @@ impl Rehearsal {
         self.trials.failed()
     }
 
-    /// Whether the last run failed. A vacuous or undecided run is no failure if the same seed has that
-    /// verdict with the present setting too.
-    pub(crate) fn has_failed(&self, present: &Self) -> bool {
-        self.trials.0.len().checked_sub(1).is_some_and(|last| self.fails_at(last, present))
-    }
-
     /// The same for the run with this index.
     pub(super) fn fails_at(&self, index: usize, present: &Self) -> bool {
         let verdict = self.trials.0[index].verdict;
