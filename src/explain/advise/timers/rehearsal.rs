@@ -40,7 +40,8 @@ impl Rehearsal {
         self.trials.failed()
     }
 
-    /// The same for the run with this index.
+    /// Whether the run with this index failed. A vacuous or undecided run is no failure if the same seed has
+    /// that verdict with the present setting too.
     pub(super) fn fails_at(&self, index: usize, present: &Self) -> bool {
         let verdict = self.trials.0[index].verdict;
         let is_as_at_present = present.trials.0.get(index).is_some_and(|trial| trial.verdict == verdict);
@@ -89,10 +90,10 @@ mod tests {
     fn a_failed_run_rules_a_setting_out() {
         use RunVerdict::{Expectation, Pass, Vacuous};
         let one = |verdict| rehearsal(&[(verdict, 1, 0)]);
-        assert!(one(Expectation).has_failed(&one(Expectation)), "whatever the present one does");
-        assert!(one(Vacuous).has_failed(&one(Pass)));
-        assert!(!one(Vacuous).has_failed(&one(Vacuous)));
-        assert!(!one(Pass).has_failed(&one(Expectation)));
+        assert!(one(Expectation).fails_at(0, &one(Expectation)), "whatever the present one does");
+        assert!(one(Vacuous).fails_at(0, &one(Pass)));
+        assert!(!one(Vacuous).fails_at(0, &one(Vacuous)));
+        assert!(!one(Pass).fails_at(0, &one(Expectation)));
     }
 
     #[test]
