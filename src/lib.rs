@@ -184,7 +184,7 @@ pub mod plan {
 pub mod report {
     // The verdict, and what it rests on.
     pub use squall_judges::report::{
-        Evidence, Expected, Judgement, Livelock, LostWrites, Report, RunVerdict, Untested, Waiver,
+        Ending, Evidence, Expected, Judgement, Livelock, LostWrites, Report, RunVerdict, Untested, Waiver,
     };
 
     // Faults, leaders and followers.

@@ -77,7 +77,7 @@ fn reference_runs(testbed: &Testbed, test: u64, totals: &mut Totals) -> Vec<(u64
         (FIRST_REFERENCE_ROUND..).map(|round| round * testbed.seeds_per_round() + test).take(REFERENCE_RUNS)
     {
         let run = SeedRun::full(testbed, seed);
-        if run.report.cut && runs.len() % REPEATED_EVERY == 0 {
+        if run.assessment.cut && runs.len() % REPEATED_EVERY == 0 {
             totals.early_ends_repeated += 1;
             let whole = Run::new(&run.plan).judge().assess();
             if (whole.verdict >= RunVerdict::Expectation) != run.observation.failed() {

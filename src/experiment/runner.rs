@@ -188,10 +188,11 @@ impl Runner {
         let run = |number: u64| {
             let seed = seeds.start.wrapping_add(number % each);
             let variant = Plan { seed, ..variants[(number / each) as usize].clone() };
-            let (trial, report, _) = run_variant(Judges::new(&variant).without_causes(), original, &variant);
+            let (trial, assessment, _) =
+                run_variant(Judges::new(&variant).without_causes(), original, &variant);
 
             // The figures of a part of a run can't be compared with those of whole ones.
-            match report.ending.limit() {
+            match assessment.ending.limit() {
                 Some(stop) => Err(anyhow::anyhow!("a run with seed {seed} {stop}")),
                 None => Ok(trial),
             }
@@ -219,18 +220,21 @@ impl Runner {
 /// Runs a variant on this thread.
 pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Assessment, Judges) {
     let run = Run::new(variant).without_digest().judge_with(judges);
-    let report = run.assess();
-    (trial_of_variant(original, variant, &report, &run.judges), report, run.judges)
+    let assessment = run.assess();
+    (trial_of_variant(original, variant, &assessment, &run.judges), assessment, run.judges)
 }
 
 /// The trial of a variant whose run is over.
 pub(crate) fn trial_of_variant(
     original: &Plan,
     variant: &Plan,
-    report: &Assessment,
+    assessment: &Assessment,
     judges: &Judges,
 ) -> Trial {
-    Trial { cost: weighted_events(variant, report), ..Trial::of_variant(original, variant, report, judges) }
+    Trial {
+        cost: weighted_events(variant, assessment),
+        ..Trial::of_variant(original, variant, assessment, judges)
+    }
 }
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.

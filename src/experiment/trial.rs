@@ -172,19 +172,21 @@ impl Trial {
     }
 
     /// A run of a `plan` that is a variant of the `original`, from its first leader on.
-    pub(super) fn of_variant(original: &Plan, plan: &Plan, report: &Assessment, judges: &Judges) -> Self {
-        let (end, metrics) = (report.end(), judges.metrics());
+    pub(super) fn of_variant(original: &Plan, plan: &Plan, assessment: &Assessment, judges: &Judges) -> Self {
+        let (end, metrics) = (assessment.end(), judges.metrics());
         let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
 
         // With a higher threshold, halved timeouts would seem to end the outages that they only shorten.
         let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
-        let start = start_of_counting(original, plan, report);
+        let start = start_of_counting(original, plan, assessment);
         let mut service = account.availability_since(start);
         service.latency_p50 = account.latency_since(start, 50);
 
-        let whole = Self::new(report, &service, report.time_lagging(plan, judges));
-        let leaderless =
-            report.elections.iter().map(|period| (period.from + period.vacant).since(period.from.max(start)));
+        let whole = Self::new(assessment, &service, assessment.time_lagging(plan, judges));
+        let leaderless = assessment
+            .elections
+            .iter()
+            .map(|period| (period.from + period.vacant).since(period.from.max(start)));
         let has_groups = !plan.groups().is_empty();
         Self {
             waiting: account.waiting_since(start, threshold).nanos(),
@@ -193,48 +195,49 @@ impl Trial {
             longest_leaderless: leaderless.max().map_or(0, Duration::nanos),
             election_figures: Some(ElectionFigures { cold_start_ns: None, ..ElectionFigures::new(&record) }),
             comparable: Some(Comparable::new(
-                &account.comparable_since(plan, &report.faults, start),
+                &account.comparable_since(plan, &assessment.faults, start),
                 &record,
             )),
-            dodged: report.faults.iter().filter(|fault| is_dodged(fault, plan, report)).count() as u64,
+            dodged: assessment.faults.iter().filter(|fault| is_dodged(fault, plan, assessment)).count()
+                as u64,
             ..whole
         }
     }
 
-    fn new(report: &Assessment, service: &ServiceFigures, lagging: Duration) -> Self {
-        let failed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
+    fn new(assessment: &Assessment, service: &ServiceFigures, lagging: Duration) -> Self {
+        let failed = assessment.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
         let mut missed: Vec<String> = failed.map(|expected| expected.text.clone()).collect();
-        if report.failed() && report.verdict != RunVerdict::Expectation {
-            missed.push(format!("the verdict \"{}\"", report.verdict));
+        if assessment.failed() && assessment.verdict != RunVerdict::Expectation {
+            missed.push(format!("the verdict \"{}\"", assessment.verdict));
         }
 
         Self {
-            verdict: report.verdict,
-            failure: report.failed().then(|| report.reason().unwrap_or_default()),
+            verdict: assessment.verdict,
+            failure: assessment.failed().then(|| assessment.reason().unwrap_or_default()),
             missed,
-            untested: report.untested.clone(),
-            expected: report
+            untested: assessment.untested.clone(),
+            expected: assessment
                 .expectations
                 .iter()
                 .map(|expected| Demanded::new(&expected.text, expected.expectation))
                 .collect(),
-            broken_rules: report
+            broken_rules: assessment
                 .checks
                 .iter()
                 .filter(|check| matches!(check.verdict, Verdict::Violated(_)))
                 .map(|check| check.name)
                 .collect(),
-            mean_latency: report.service.latency.map(|latency| latency.mean),
-            tail_latency: report.service.latency.map(|latency| latency.p99),
-            leaderless: Election::total(&report.elections).nanos(),
-            longest_leaderless: report
+            mean_latency: assessment.service.latency.map(|latency| latency.mean),
+            tail_latency: assessment.service.latency.map(|latency| latency.p99),
+            leaderless: Election::total(&assessment.elections).nanos(),
+            longest_leaderless: assessment
                 .elections
                 .iter()
                 .map(|period| period.vacant.nanos())
                 .max()
                 .unwrap_or(0),
             lagging: lagging.nanos(),
-            ..Self::of_counts(report.simulated, &report.counters, report.service.invoked, service)
+            ..Self::of_counts(assessment.simulated, &assessment.counters, assessment.service.invoked, service)
         }
     }
 
@@ -405,15 +408,15 @@ pub(crate) const fn is_set_off(fault: &Fault) -> bool {
 }
 
 /// Whether a run was spared a fault only because the script does not react as reality would.
-fn is_dodged(fault: &FaultSpan, plan: &Plan, report: &Assessment) -> bool {
+fn is_dodged(fault: &FaultSpan, plan: &Plan, assessment: &Assessment) -> bool {
     // To prevent the trouble that sets a fault off is a true cure.
     let Some(from) = fault.from_ns else {
         return skipped_place(fault).is_some_and(|place| !is_set_off(&plan.faults[place]));
     };
 
     // A scripted flood stays with its nodes. Real senders would follow the leader.
-    let to = fault.to_ns.unwrap_or(report.simulated.nanos());
-    let elsewhere = report.leaderships.iter().filter(|term| !fault.nodes.contains(term.leader));
+    let to = fault.to_ns.unwrap_or(assessment.simulated.nanos());
+    let elsewhere = assessment.leaderships.iter().filter(|term| !fault.nodes.contains(term.leader));
     let times = elsewhere.map(|term| term.to.nanos().min(to).saturating_sub(term.from.nanos().max(from)));
     fault.action == ActionKind::Flood && times.sum::<u64>() > to.saturating_sub(from) / 4
 }
@@ -437,7 +440,7 @@ pub(crate) fn first_election_deadline(plan: &Plan) -> Time {
 ///
 /// If the first election is due by 2 s in the original and by 10 s in the variant, and the first fault comes
 /// at 5 s, the deadline is 5 s.
-fn start_of_counting(original: &Plan, variant: &Plan, report: &Assessment) -> Time {
+fn start_of_counting(original: &Plan, variant: &Plan, assessment: &Assessment) -> Time {
     // A scenario without faults has no other election than its first, so that one counts.
     if original.actions().next().is_none() {
         return Time::ZERO;
@@ -452,7 +455,7 @@ fn start_of_counting(original: &Plan, variant: &Plan, report: &Assessment) -> Ti
         None => later_deadline,
     };
 
-    report.leaderships.first().map_or(latest_start, |first| first.from.min(latest_start))
+    assessment.leaderships.first().map_or(latest_start, |first| first.from.min(latest_start))
 }
 
 #[cfg(test)]

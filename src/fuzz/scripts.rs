@@ -23,7 +23,7 @@ pub(crate) enum NoScript {
 
 /// The text of the script of a plan's run. An error is a message for the user.
 pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
-    let Finding { report, script, .. } = runner::find(plan);
+    let Finding { assessment, script, .. } = runner::find(plan);
     let mut script = statable(script)?;
 
     // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test
@@ -31,20 +31,20 @@ pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
     let mut alone = Run::new(&script).one_of_many().judge().assess();
     alone.untested.retain(|untested| {
         let Part::Operation(FaultSource::Fault(place)) = untested.part else { return true };
-        let is_by_chance = report.untested.is_empty();
+        let is_by_chance = assessment.untested.is_empty();
         script.faults[place as usize].refused ^= is_by_chance;
         !is_by_chance
     });
     alone.judge_alone();
-    let verdict = if report.failed() { report.verdict } else { alone.verdict };
+    let verdict = if assessment.failed() { assessment.verdict } else { alone.verdict };
 
     let mut head = format!(
         "// {from} with seed {}, every fault as it happened.\n// version: {}\n// verdict: {verdict}\n// digest: {}\n",
         plan.seed,
         env!("CARGO_PKG_VERSION"),
-        report.digest
+        assessment.digest
     );
-    if let Some(untested) = report.untested.first().filter(|_| verdict == RunVerdict::Pass) {
+    if let Some(untested) = assessment.untested.first().filter(|_| verdict == RunVerdict::Pass) {
         return Err(format!(
             "the run has no verdict, but its script would pass: {}\nhelp: choose another seed",
             untested.why
@@ -63,33 +63,33 @@ pub(crate) fn unfinished_text(script: &Plan, from: &str) -> String {
     format!("{}{from}, on its way.\n{}", shrunk::BEGINNING, scenario::write(script))
 }
 
-/// A failing run as a script, with the failure and the report of that script.
+/// A failing run as a script, with the failure and the assessment of that script.
 pub(crate) struct Failing<'a> {
     plan: &'a Plan,
     from: &'a str,
     pub(crate) script: Plan,
     pub(crate) failure: Failure,
-    report: Assessment,
+    assessment: Assessment,
 }
 
 impl<'a> Failing<'a> {
     /// Runs a plan, and checks that its script fails in the same way.
     pub(crate) fn new(plan: &'a Plan, from: &'a str) -> Result<Self, NoScript> {
-        let Finding { mut report, failure, script, .. } = runner::find(plan);
-        report.judge_alone();
-        let failure = failure.ok_or(NoScript::Passes(report.verdict))?;
+        let Finding { mut assessment, failure, script, .. } = runner::find(plan);
+        assessment.judge_alone();
+        let failure = failure.ok_or(NoScript::Passes(assessment.verdict))?;
         let script = statable(script).map_err(NoScript::Unstatable)?;
 
         // With a limit on events the script may end at another time: its faults are other events.
         let scripted = runner::find(&script);
-        let is_same = scripted.report.digest == report.digest;
+        let is_same = scripted.assessment.digest == assessment.digest;
         assert!(is_same || plan.events.is_some(), "a script gives the same run");
 
         let Some(alike) = scripted.failure.filter(|scripted| scripted.is_alike(&failure)) else {
             let why = format!("{from} fails by {}, which a script of its run can't state", failure.signature);
             return Err(NoScript::Unstatable(why));
         };
-        Ok(Self { plan, from, script, failure: alike, report: scripted.report })
+        Ok(Self { plan, from, script, failure: alike, assessment: scripted.assessment })
     }
 
     /// The text of the smallest script that the search has found, below a comment on its failure.
@@ -98,13 +98,13 @@ impl<'a> Failing<'a> {
         let mut smallest = shrunk::named(smallest, &signature);
 
         // A regression is stale if its run no longer has this digest.
-        let Finding { report, evidence, .. } = runner::find(&smallest);
+        let Finding { assessment, evidence, .. } = runner::find(&smallest);
         if let Some(found) = &mut smallest.found {
-            found.digest = report.digest.value();
+            found.digest = assessment.digest.value();
             found.version = smallest.cluster.implementation.version();
         }
 
-        shrunk::head(self.from, self.plan, &signature, (&report, evidence.as_ref()), &kind_name)
+        shrunk::head(self.from, self.plan, &signature, (&assessment, evidence.as_ref()), &kind_name)
             + &shrunk::cuts(&self.script, &smallest)
             + &self.original_evidence(&signature)
             + &scenario::write(&smallest)
@@ -113,7 +113,7 @@ impl<'a> Failing<'a> {
     /// A comment with the evidence of the original run against its expectation; empty for other failures.
     fn original_evidence(&self, signature: &Signature) -> String {
         let failed = self
-            .report
+            .assessment
             .expectations
             .iter()
             .find(|expected| expected.verdict == Judgement::Failed && signature.is_of(expected));

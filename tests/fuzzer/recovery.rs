@@ -144,7 +144,7 @@ fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> Share
 
 fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
     let mut hunter = hunt.hunter();
-    (0..seeds).map(|seed| hunter.run(seed)).find(|run| Failure::of(&run.report).is_some())
+    (0..seeds).map(|seed| hunter.run(seed)).find(|run| Failure::of(&run.assessment).is_some())
 }
 
 /// The report on a plan that was written as a scenario and read again.
@@ -156,10 +156,10 @@ fn assert_caught(strategy: Strategy, timers: Timers, pre_vote: bool, deadlock: D
     let (profile, software) = (shipped("default"), software(timers, pre_vote, Some(deadlock)));
     let what = format!("{deadlock:?} with {timers:?}, pre-vote {pre_vote}");
     let found = first_failure(hunt_over(software, &profile, strategy), 400);
-    let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{what} is not caught"));
-    assert_eq!(report.verdict, RunVerdict::Expectation, "{what}");
+    let RandomRun { plan, assessment, .. } = found.unwrap_or_else(|| panic!("{what} is not caught"));
+    assert_eq!(assessment.verdict, RunVerdict::Expectation, "{what}");
     let again = replayed(&plan, software);
-    assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)), "{what}");
+    assert_eq!((again.digest, Failure::of(&again)), (assessment.digest, Failure::of(&assessment)), "{what}");
     let correct = replayed(&plan, self::software(timers, pre_vote, None));
     assert_eq!(correct.verdict, RunVerdict::Pass, "{what}: {:?}", correct.reason());
 }
@@ -170,7 +170,7 @@ fn assert_passes(timers: Timers, pre_vote: bool, seeds: u64) {
         seeds,
     );
     assert_eq!(
-        failed.map(|run| (run.plan.seed, run.report.reason())),
+        failed.map(|run| (run.plan.seed, run.assessment.reason())),
         None,
         "{timers:?}, pre-vote {pre_vote}"
     );
@@ -214,10 +214,10 @@ const SHORT_RUNS: &str = r#"(format: 1, name: "short", duration: "9s", settle: "
 fn a_run_goes_on_until_it_has_recovered_and_no_longer() {
     let profile = profile(SHORT_RUNS);
     let runs = (0..10).map(|seed| Hunt::new(&profile, Strategy::Blind).hunter().run(seed));
-    let lengths = runs.map(|RandomRun { plan, report, .. }| {
-        assert_eq!(report.verdict, RunVerdict::Pass);
+    let lengths = runs.map(|RandomRun { plan, assessment, .. }| {
+        assert_eq!(assessment.verdict, RunVerdict::Pass);
         assert!(Drawn::of(&plan).contains(&Drawn::OwesProgress));
-        assert_eq!(replayed(&plan, &RaftSoftware).digest, report.digest);
+        assert_eq!(replayed(&plan, &RaftSoftware).digest, assessment.digest);
         plan.duration
     });
     let lengths: Vec<Duration> = lengths.collect();
@@ -271,13 +271,13 @@ fn software_without_heartbeats_recovers_from_open_breakers() {
 #[test]
 fn a_load_above_what_a_small_window_carries_owes_progress_and_no_service() {
     let profile = shipped("default");
-    let RandomRun { plan, report, .. } = Hunt::new(&profile, Strategy::Blind).hunter().run(1649);
+    let RandomRun { plan, assessment, .. } = Hunt::new(&profile, Strategy::Blind).hunter().run(1649);
     assert!(
         plan.cluster.raft.flow.max_inflight_bytes.is_some()
-            && report.service.done * 10 < report.service.invoked
+            && assessment.service.done * 10 < assessment.service.invoked
     );
     assert!(plan.expectations.iter().any(|it| matches!(it, Expectation::Progress { .. })));
-    assert_eq!(report.verdict, RunVerdict::Pass);
+    assert_eq!(assessment.verdict, RunVerdict::Pass);
 }
 
 #[test]
@@ -357,11 +357,11 @@ fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
         let mut hunter = hunt_over(wrong, &profile, strategy).hunter();
         let probes: Vec<RandomRun> = (0..400).map(|seed| hunter.run(seed)).filter(is_probe).take(3).collect();
         assert_eq!(probes.len(), 3, "{strategy:?}");
-        for RandomRun { plan, report, .. } in probes {
-            assert!(report.expectations[0].why.contains("n2"), "{:?}", report.expectations);
+        for RandomRun { plan, assessment, .. } in probes {
+            assert!(assessment.expectations[0].why.contains("n2"), "{:?}", assessment.expectations);
             assert!((Duration::from_secs(30)..Duration::from_secs(120)).contains(&plan.duration), "{plan:?}");
             let again = replayed(&plan, wrong);
-            assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
+            assert_eq!((again.digest, Failure::of(&again)), (assessment.digest, Failure::of(&assessment)));
             assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
         }
         assert!(first_failure(hunt_over(right, &profile, strategy), 40).is_none(), "{strategy:?}");
@@ -379,10 +379,10 @@ fn found_by_probe(deadlock: Deadlock, is_probe: fn(&Plan) -> bool) -> Plan {
     let [wrong, right] = [Some(deadlock), None].map(|deadlock| software(Timers::Drawn, true, deadlock));
     let mut hunter = hunt_over(wrong, &profile, Strategy::Blind).hunter();
     let found = (0..100).map(|seed| hunter.run(seed)).find(|run| is_probe(&run.plan));
-    let RandomRun { plan, report, .. } = found.expect("a probe that fails");
-    assert_eq!(report.verdict, RunVerdict::Expectation);
+    let RandomRun { plan, assessment, .. } = found.expect("a probe that fails");
+    assert_eq!(assessment.verdict, RunVerdict::Expectation);
     let again = replayed(&plan, wrong);
-    assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
+    assert_eq!((again.digest, Failure::of(&again)), (assessment.digest, Failure::of(&assessment)));
     assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
     plan
 }
@@ -409,13 +409,13 @@ fn a_run_of_other_software_ends_once_it_has_recovered_but_each_eighth_is_whole()
     let mut hunter = hunt_over(correct, &profile, Strategy::Blind).hunter();
 
     for seed in 0..16 {
-        let RandomRun { plan, report, .. } = hunter.run(seed);
+        let RandomRun { plan, assessment, .. } = hunter.run(seed);
         let whole = replayed(&plan, correct);
         let settles = plan.settle.expect("it settles").from;
 
-        assert_eq!((report.verdict, whole.verdict), (RunVerdict::Pass, RunVerdict::Pass), "seed {seed}");
-        assert!(report.simulated.nanos() > settles.nanos(), "seed {seed} has all its faults");
-        assert_eq!(report.events < whole.events, seed % 8 != 0, "seed {seed}");
+        assert_eq!((assessment.verdict, whole.verdict), (RunVerdict::Pass, RunVerdict::Pass), "seed {seed}");
+        assert!(assessment.simulated.nanos() > settles.nanos(), "seed {seed} has all its faults");
+        assert_eq!(assessment.events < whole.events, seed % 8 != 0, "seed {seed}");
     }
 }
 
@@ -428,9 +428,14 @@ fn an_early_end_hides_no_deadlock() {
 
         // These seeds may end early, and have no duty that could fail in their place.
         let runs = [2, 4, 6, 10, 12, 14].map(|seed| hunter.run(seed));
-        assert!(runs.iter().any(|run| run.report.failed()), "{deadlock:?}");
-        for RandomRun { plan, report, .. } in runs {
-            assert_eq!(report.verdict, replayed(&plan, wrong).verdict, "{deadlock:?}, seed {}", plan.seed);
+        assert!(runs.iter().any(|run| run.assessment.failed()), "{deadlock:?}");
+        for RandomRun { plan, assessment, .. } in runs {
+            assert_eq!(
+                assessment.verdict,
+                replayed(&plan, wrong).verdict,
+                "{deadlock:?}, seed {}",
+                plan.seed
+            );
         }
     }
 }

@@ -141,7 +141,7 @@ fn planted_bugs_shrink_to_a_few_faults() {
 #[test]
 fn a_small_limit_of_events_is_kept_and_already_gives_a_smaller_scenario() {
     let (script, failure) = finding(&stormy("LongerLogWins"));
-    let (limit, longest_run) = (300_000, find(&script).report.events);
+    let (limit, longest_run) = (300_000, find(&script).assessment.events);
     let early = Shrink::new(script.clone(), failure, &mut attempt, &mut |_| ())
         .resolved_from(&script)
         .within(limit)

@@ -61,7 +61,7 @@ fn a_handover_stays_a_handover() {
         r#"duration: "9s", cluster: (voters: 3), clients: (count: 1), expect: [Downtime(at_most: "750ms")]"#,
     )
     .expectations;
-    assert_eq!(find(&milder).report.verdict, RunVerdict::Pass, "{text}");
+    assert_eq!(find(&milder).assessment.verdict, RunVerdict::Pass, "{text}");
 }
 
 #[test]
@@ -169,5 +169,5 @@ fn an_option_that_a_demand_presumes_is_kept() {
     ));
 
     let repaired = plan(&write(&smallest).replace(r#", quorum_timeout: "5s""#, ""));
-    assert_eq!(find(&repaired).report.verdict, RunVerdict::Pass, "{}", write(&repaired));
+    assert_eq!(find(&repaired).assessment.verdict, RunVerdict::Pass, "{}", write(&repaired));
 }

@@ -61,15 +61,15 @@ fn hunt(seeds: u64, seconds: u64) -> ExitCode {
     let mut has_verdict = false;
     let mut digest = 0_u128;
     for seed in (0..seeds).take_while(|_| began.elapsed().as_secs() < seconds) {
-        let RandomRun { plan, report, .. } = hunter.run(seed);
-        if let Some(failure) = Failure::of(&report) {
+        let RandomRun { plan, assessment, .. } = hunter.run(seed);
+        if let Some(failure) = Failure::of(&assessment) {
             // The scenario begins in the second line, but the message of a panic may have several.
             let signature = failure.signature.to_string().replace('\n', " ");
             print!("seed {seed}: {signature}\n{}", scenario::write(&plan));
             return ExitCode::from(FAILED);
         }
-        has_verdict |= report.verdict == RunVerdict::Pass;
-        digest = digest.wrapping_add(report.digest.value());
+        has_verdict |= assessment.verdict == RunVerdict::Pass;
+        digest = digest.wrapping_add(assessment.digest.value());
     }
     println!("{digest:032x}");
     if has_verdict { ExitCode::SUCCESS } else { ExitCode::from(NO_VERDICT) }

@@ -10,8 +10,8 @@ pub(crate) fn with_demand(mut plan: Plan, demand: &str) -> Plan {
 }
 
 /// Makes the failed expectation of a random run its demand, unless it has one already.
-pub(crate) fn state_failed(plan: &mut Plan, report: &Assessment) {
-    let failed = report.expectations.iter().find(|expected| expected.verdict == Judgement::Failed);
+pub(crate) fn state_failed(plan: &mut Plan, assessment: &Assessment) {
+    let failed = assessment.expectations.iter().find(|expected| expected.verdict == Judgement::Failed);
     let Some(failed) = failed.filter(|_| plan.demand.is_none()) else { return };
 
     let words = match failed.expectation {

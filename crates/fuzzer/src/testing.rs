@@ -198,15 +198,15 @@ impl Storm {
     /// If a run fails, with the smallest scenario that fails in the same way. That is also written to a file
     /// in `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
-        if let Some((seed, plan, report)) = self.first_failure(profile, seeds) {
+        if let Some((seed, plan, assessment)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
                 let (run, mut again) = checked_run(&plan, false);
-                repeat::keep_own_violation(report, &mut again);
+                repeat::keep_own_violation(assessment, &mut again);
                 let again = run.report_from(again, Inquiries::default());
                 let story = describe_failure(Path::new(profile), &plan, &again);
                 panic!("{story}replay: {}", replay(Some(seed)));
             }
-            let found = self.found(profile, seed, plan, report);
+            let found = self.found(profile, seed, plan, assessment);
             let kept = match found.keep(Path::new(FOLDER)) {
                 Ok(path) => format!("kept in: {}", path.display()),
                 Err(error) => format!("not kept: {error}"),
@@ -222,10 +222,11 @@ impl Storm {
     /// If the profile does not exist, if no run had a leader or served a client, or if a repeated run
     /// differed.
     pub fn hunt(&self, profile: &str, seeds: Range<u64>) -> Option<Found> {
-        self.first_failure(profile, seeds).map(|(seed, plan, report)| self.found(profile, seed, plan, report))
+        self.first_failure(profile, seeds)
+            .map(|(seed, plan, assessment)| self.found(profile, seed, plan, assessment))
     }
 
-    /// The seed, plan and report of the first random run that fails.
+    /// The seed, plan and assessment of the first random run that fails.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Assessment)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
@@ -236,13 +237,13 @@ impl Storm {
         let jobs = if self.jobs == 0 { cores } else { self.jobs };
         let (mut failing, mut telling, mut empty) = (None, 0, None);
         let run = |hunter: &mut Hunter<'_>, seed: u64| {
-            let RandomRun { plan, report, effects, .. } = hunter.run(seed);
-            let report = self.repeat(report, &plan, seed - seeds.start, seed);
-            let lacking = report.reason().filter(|_| report.verdict == RunVerdict::Vacuous);
-            let lacking = lacking.map(|reason| reason + &notes(&report.mistakes));
-            let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
+            let RandomRun { plan, assessment, effects, .. } = hunter.run(seed);
+            let assessment = self.repeat(assessment, &plan, seed - seeds.start, seed);
+            let lacking = assessment.reason().filter(|_| assessment.verdict == RunVerdict::Vacuous);
+            let lacking = lacking.map(|reason| reason + &notes(&assessment.mistakes));
+            let has_failed = assessment.nondeterminism.is_some() || Failure::of(&assessment).is_some();
             let owed = [Drawn::OwesLeader, Drawn::OwesProgress].map(|it| Drawn::of(&plan).contains(&it));
-            (has_failed.then_some((seed, plan, report)), lacking, owed, effects)
+            (has_failed.then_some((seed, plan, assessment)), lacking, owed, effects)
         };
         let nanos = |bound: Duration| u64::try_from(bound.as_nanos()).unwrap_or(u64::MAX);
         let recover_within =
@@ -287,20 +288,20 @@ impl Storm {
                 ));
             }
         }
-        let (seed, plan, report) = failing?;
-        if let Some(difference) = &report.nondeterminism {
+        let (seed, plan, assessment) = failing?;
+        if let Some(difference) = &assessment.nondeterminism {
             panic!(
                 "seed {seed} of {profile} is not deterministic: {difference}\nreplay: {}",
                 replay(Some(seed))
             );
         }
-        Some((seed, plan, report))
+        Some((seed, plan, assessment))
     }
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
-    fn repeat(&self, report: Assessment, plan: &Plan, number: u64, seed: u64) -> Assessment {
-        if Failure::of(&report).is_some() {
-            return repeat::repeat(report, (true, false), &|| Run::new(plan));
+    fn repeat(&self, assessment: Assessment, plan: &Plan, number: u64, seed: u64) -> Assessment {
+        if Failure::of(&assessment).is_some() {
+            return repeat::repeat(assessment, (true, false), &|| Run::new(plan));
         }
 
         let is_repeated = match self.strategy {
@@ -313,19 +314,19 @@ impl Storm {
         // A run that passes may have ended early, so two whole runs are compared. Only their difference
         // counts: a seed has to get the same verdict wherever the hunt begins.
         let whole = is_repeated.then(|| checked_run(plan, true).1);
-        whole.filter(|whole| whole.nondeterminism.is_some()).unwrap_or(report)
+        whole.filter(|whole| whole.nondeterminism.is_some()).unwrap_or(assessment)
     }
 
-    /// The finding for a run that has failed with this report.
-    fn found(&self, profile: &str, seed: u64, plan: Plan, report: Assessment) -> Found {
+    /// The finding for a run that has failed with this assessment.
+    fn found(&self, profile: &str, seed: u64, plan: Plan, assessment: Assessment) -> Found {
         eprintln!("{profile}: seed {seed} fails; shrinking it, which `Storm::shrink_within` can limit");
-        let (smallest, report, evidence, note) = match self.shrink(&plan) {
-            Some((smallest, Finding { report, evidence, .. })) => (smallest, report, evidence, ""),
-            None => (plan.clone(), report, None, FAILS_SOMETIMES),
+        let (smallest, assessment, evidence, note) = match self.shrink(&plan) {
+            Some((smallest, Finding { assessment, evidence, .. })) => (smallest, assessment, evidence, ""),
+            None => (plan.clone(), assessment, None, FAILS_SOMETIMES),
         };
 
-        let failure = Failure::of(&report).expect("both reports are of failed runs");
-        let head = head(profile, &Plan { seed, ..plan }, &failure, (&report, evidence.as_ref()));
+        let failure = Failure::of(&assessment).expect("both runs have failed");
+        let head = head(profile, &Plan { seed, ..plan }, &failure, (&assessment, evidence.as_ref()));
 
         // No program could load software that was handed in, so the file names none.
         let mut portable = smallest.clone();

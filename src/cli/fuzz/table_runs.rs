@@ -157,9 +157,9 @@ impl<'a> TableRuns<'a> {
     }
 
     /// Counts a run, and writes it to the results of a shard.
-    fn note(&mut self, SeedRun { seed, plan, report, observation }: &SeedRun) {
+    fn note(&mut self, SeedRun { seed, plan, assessment, observation }: &SeedRun) {
         if let Some(results) = &mut self.results {
-            let sample = Sample { seed: *seed, drawn: Vec::new(), ..Sample::of(plan, report) };
+            let sample = Sample { seed: *seed, drawn: Vec::new(), ..Sample::of(plan, assessment) };
             self.written = results.write(&(sample.line_with(observation) + "\n"));
         }
 

@@ -22,7 +22,7 @@ pub(crate) struct ServiceCourse {
 impl ServiceCourse {
     pub(crate) fn of(report: &Report) -> Self {
         let service = match &report.timeline {
-            // A plain report knows only when operations ended.
+            // A run without operations has no steps of its own, but its picture still shows the faults.
             Some(timeline) if report.over_time.steps.is_empty() => {
                 let step = |bucket: &Bucket| ServiceStep {
                     offered: bucket.done + bucket.failed,

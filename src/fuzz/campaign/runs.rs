@@ -148,7 +148,7 @@ impl Runs {
 #[expect(clippy::disallowed_methods, reason = "no record sees the clock")]
 fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
     let began = Instant::now();
-    let RandomRun { plan, report, left_out, coverage, effects, unjudged, .. } = hunter.run(seed);
+    let RandomRun { plan, assessment, left_out, coverage, effects, unjudged, .. } = hunter.run(seed);
     let took = began.elapsed();
 
     // Coverage has each fault that began, but a hunt has tested only those that took effect.
@@ -156,7 +156,7 @@ fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
     reached.retain(|point| !matches!(point, Point::Fault(_)));
     reached.extend(effects);
 
-    let mut sample = Sample { seed, ..Sample::of(&plan, &report) }.without(&left_out).reaching(reached);
+    let mut sample = Sample { seed, ..Sample::of(&plan, &assessment) }.without(&left_out).reaching(reached);
     sample.left_out.extend(unjudged.iter().map(|check| check.name().to_owned()));
     NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, took }
 }

@@ -45,17 +45,17 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// Takes it from a plan and its report.
-    pub fn of(plan: &Plan, report: &Assessment) -> Self {
+    /// Takes it from a plan and its assessment.
+    pub fn of(plan: &Plan, assessment: &Assessment) -> Self {
         Self {
             seed: plan.seed,
-            verdict: report.verdict,
-            digest: report.digest.value(),
-            failure: Failure::of(report),
-            reason: report.reason(),
-            simulated: report.simulated,
-            elections: report.counters.elections,
-            faults: report.faults.iter().filter(|fault| fault.from_ns.is_some()).count() as u64,
+            verdict: assessment.verdict,
+            digest: assessment.digest.value(),
+            failure: Failure::of(assessment),
+            reason: assessment.reason(),
+            simulated: assessment.simulated,
+            elections: assessment.counters.elections,
+            faults: assessment.faults.iter().filter(|fault| fault.from_ns.is_some()).count() as u64,
             drawn: Drawn::of(plan),
             left_out: Vec::new(),
             reached: BTreeSet::new(),

@@ -25,12 +25,12 @@ pub fn hunt(profile: &Profile, bug: Bug, start: u64, within: u64) -> Found {
     for number in 0..within {
         let mut plan = draw(profile, start + number);
         plan.cluster.raft.bug = Some(bug);
-        let report = Run::new(&plan).judge().assess();
-        if let Some(Failure { signature, at, .. }) = Failure::of(&report) {
+        let assessment = Run::new(&plan).judge().assess();
+        if let Some(Failure { signature, at, .. }) = Failure::of(&assessment) {
             let simulated = simulated.saturating_add(Duration::from_nanos(at.nanos()));
             return Found { start, seeds: number + 1, simulated, by: Some(signature) };
         }
-        simulated = simulated.saturating_add(report.simulated);
+        simulated = simulated.saturating_add(assessment.simulated);
     }
     Found { start, seeds: within, simulated, by: None }
 }

@@ -123,17 +123,17 @@ impl Breaks {
     }
 
     /// When a run broke it, if it did. How long progress or a leader has to be missing is up to the scenario.
-    fn broken(self, report: &Assessment) -> Option<Time> {
-        let end = Time::ZERO + report.simulated;
+    fn broken(self, assessment: &Assessment) -> Option<Time> {
+        let end = Time::ZERO + assessment.simulated;
         let missed = |is_it: fn(&Expectation) -> bool| {
-            let held = report
+            let held = assessment
                 .expectations
                 .iter()
                 .any(|expected| is_it(&expected.expectation) && expected.verdict == Judgement::Held);
             held.then_some(end)
         };
         match self {
-            Self::Safety(property) => violated(report, property),
+            Self::Safety(property) => violated(assessment, property),
             Self::Progress => missed(|expected| matches!(expected, Expectation::NoProgress { .. })),
             Self::Leadership => missed(|expected| *expected == Expectation::Never(Event::LeaderElected)),
             Self::Transfer => missed(|expected| *expected == Expectation::Sometimes(Event::TransferAborted)),
@@ -144,8 +144,8 @@ impl Breaks {
 }
 
 /// When a run first broke this rule, if it did.
-fn violated(report: &Assessment, property: Property) -> Option<Time> {
-    match &report.checks.iter().find(|check| check.name == property.name())?.verdict {
+fn violated(assessment: &Assessment, property: Property) -> Option<Time> {
+    match &assessment.checks.iter().find(|check| check.name == property.name())?.verdict {
         check::Verdict::Violated(violation) => Some(violation.time),
         _ => None,
     }

@@ -61,11 +61,11 @@ fn median(racers: &mut [Racer<'_>], cost: fn(&Racer<'_>) -> u64, limit: Duration
             return None;
         }
         let before = processor_ns();
-        let report = racer.hunter.run(racer.seed).report;
+        let assessment = racer.hunter.run(racer.seed).assessment;
         racer.nanos += processor_ns() - before;
         racer.seed += 1;
-        racer.events += report.events;
-        racer.has_caught = Failure::of(&report).is_some();
+        racer.events += assessment.events;
+        racer.has_caught = Failure::of(&assessment).is_some();
     }
 }
 

@@ -104,5 +104,5 @@ fn a_run_that_ends_early_counts_the_operations_that_were_open_at_the_end_of_its_
     let whole = Run::new(&run.plan).judge().assess();
 
     assert_eq!(whole.verdict, RunVerdict::Expectation);
-    assert!(run.report.cut && run.observation.failed(), "{:?}", run.observation);
+    assert!(run.assessment.cut && run.observation.failed(), "{:?}", run.observation);
 }

@@ -92,7 +92,12 @@ fn faults_that_only_a_script_has_waive_nothing_in_the_table() {
     let faults = r#"faults: [(at: "3s", for: "1s", do: Forge(to: All, rate: 100)), (at: "5s", do: Campaign(Follower(1)))]"#;
     let testbed = Cluster::new(&format!("voters: 3, {LEASES}"), faults).testbed();
     for run in (0..testbed.seeds_per_round()).map(|seed| SeedRun::full(&testbed, seed)) {
-        assert_eq!(run.report.waivers.is_empty(), run.plan.requests().is_empty(), "{}", run.observation.row);
+        assert_eq!(
+            run.assessment.waivers.is_empty(),
+            run.plan.requests().is_empty(),
+            "{}",
+            run.observation.row
+        );
     }
 }
 

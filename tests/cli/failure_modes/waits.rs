@@ -152,7 +152,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
             let fails = results.iter().any(|result| result.verdict == Judgement::Failed);
             assert_eq!(run.observation.failed(), fails, "seed {seed}: {results:?}");
             *(if fails { &mut failed } else { &mut passed }) += 1;
-            seconds += run.report.simulated.as_secs_f64();
+            seconds += run.assessment.simulated.as_secs_f64();
         }
     }
     assert!(passed > 10 && failed > 10, "{passed}, {failed}");
@@ -183,7 +183,7 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
         Vec::from_iter((0..40).map(|round| SeedRun::full(&testbed, round * testbed.seeds_per_round())));
     assert!(runs.iter().any(|run| run.observation.failed()));
     for run in runs {
-        assert_eq!(run.report.verdict, squall::Run::new(&run.plan).judge().assess().verdict);
+        assert_eq!(run.assessment.verdict, squall::Run::new(&run.plan).judge().assess().verdict);
     }
 }
 

@@ -18,7 +18,7 @@ fn hunt(profile: &Profile, software: &'static Negligent) -> Hunt<'static> {
 fn first_failure(profile: &str, software: &'static Negligent, duties: u64) -> Option<RandomRun> {
     let profile = shipped(profile);
     let mut hunter = hunt(&profile, software).hunter();
-    (0..duties).map(|duty| hunter.run(2 * duty + 1)).find(|run| Failure::of(&run.report).is_some())
+    (0..duties).map(|duty| hunter.run(2 * duty + 1)).find(|run| Failure::of(&run.assessment).is_some())
 }
 
 fn replayed(plan: &Plan, software: &'static Negligent) -> Assessment {
@@ -41,17 +41,26 @@ fn a_feature_that_does_nothing_is_a_finding_that_replays() {
         (&Negligent::ReadsOnlyAtLeaders, "handovers", "a read"),
     ] {
         let found = first_failure(profile, software, 200);
-        let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
-        assert!(plan.description().contains(demand), "{software:?}: {}: {:?}", plan.about, report.reason());
+        let RandomRun { plan, assessment, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
+        assert!(
+            plan.description().contains(demand),
+            "{software:?}: {}: {:?}",
+            plan.about,
+            assessment.reason()
+        );
 
-        let signature = Failure::of(&report).expect("it has failed").signature;
+        let signature = Failure::of(&assessment).expect("it has failed").signature;
         assert!(
             runner::shrunk::named(plan.clone(), &signature).description().contains(demand),
             "shrinking keeps the demand"
         );
 
         let again = replayed(&plan, software);
-        assert_eq!((again.verdict, again.digest), (RunVerdict::Expectation, report.digest), "{software:?}");
+        assert_eq!(
+            (again.verdict, again.digest),
+            (RunVerdict::Expectation, assessment.digest),
+            "{software:?}"
+        );
     }
 }
 
@@ -63,8 +72,8 @@ fn an_option_that_is_ignored_breaks_its_rule_at_the_first_step() {
         (&Negligent::IgnoresFlowLimits, "default", "flow limits"),
     ] {
         let found = first_failure(profile, software, 200);
-        let RandomRun { mut plan, report, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
-        let failure = Failure::of(&report).expect("a failure");
+        let RandomRun { mut plan, assessment, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
+        let failure = Failure::of(&assessment).expect("a failure");
         assert_eq!(failure.signature.rule(), Some(rule), "{software:?}");
         assert_eq!(Failure::of(&replayed(&plan, software)), Some(failure), "{software:?}");
 
@@ -87,7 +96,7 @@ fn a_limit_is_tested_although_the_drawn_load_never_reaches_it() {
         ));
         let failure = |software| {
             let mut hunter = hunt(&profile, software).hunter();
-            (0..60).find_map(|seed| Failure::of(&hunter.run(seed).report))
+            (0..60).find_map(|seed| Failure::of(&hunter.run(seed).assessment))
         };
         let found = failure(&Negligent::IgnoresFlowLimits).unwrap_or_else(|| panic!("{limit} is untested"));
         assert_eq!(found.signature.rule(), Some("flow limits"), "{limit}");
@@ -99,7 +108,7 @@ fn a_limit_is_tested_although_the_drawn_load_never_reaches_it() {
 fn a_correct_raft_does_its_duties() {
     for profile in ["changes", "handovers", "compaction", "new-voters"] {
         let failed = first_failure(profile, &Negligent::Never, some_of(0..100).end);
-        assert_eq!(failed.map(|run| (run.plan.about, run.report.reason())), None);
+        assert_eq!(failed.map(|run| (run.plan.about, run.assessment.reason())), None);
     }
 }
 
@@ -137,10 +146,10 @@ fn a_kind_of_fault_that_never_begins_is_named_as_untested() {
 #[test]
 #[ignore = "volume"]
 fn a_flood_of_messages_is_a_livelock_that_replays() {
-    let RandomRun { plan, report, .. } =
+    let RandomRun { plan, assessment, .. } =
         first_failure("handovers", &Negligent::Floods, 1).expect("a finding");
-    assert!(matches!(report.ending.livelock(), Some(Livelock::Events(_))), "{:?}", report.reason());
-    assert_eq!(replayed(&plan, &Negligent::Floods).digest, report.digest);
+    assert!(matches!(assessment.ending.livelock(), Some(Livelock::Events(_))), "{:?}", assessment.reason());
+    assert_eq!(replayed(&plan, &Negligent::Floods).digest, assessment.digest);
 }
 
 #[test]
@@ -152,9 +161,9 @@ fn a_calm_beginning_does_not_put_off_the_finding_of_a_flood() {
                 timeout_spread: (2, 2), max_batch_bytes: (1000, 1000)),
             network: (latency: ("1ms", "2ms")))"#,
     );
-    let report = hunt(&profile, &Negligent::FloodsLater).hunter().run(0).report;
-    assert!(report.simulated > CALM_BEGINNING);
-    assert_eq!(report.ending.livelock(), Some(Livelock::Events(1_000_000)));
+    let assessment = hunt(&profile, &Negligent::FloodsLater).hunter().run(0).assessment;
+    assert!(assessment.simulated > CALM_BEGINNING);
+    assert_eq!(assessment.ending.livelock(), Some(Livelock::Events(1_000_000)));
 }
 
 #[test]

@@ -20,9 +20,13 @@ fn learned_plans_are_scenarios_and_accuse_nobody() {
         let profile = shipped(name);
         let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
         for seed in some_of(0..if name == "default" { 150 } else { 5 }) {
-            let RandomRun { plan, report, .. } = hunter.run(seed);
+            let RandomRun { plan, assessment, .. } = hunter.run(seed);
             reads_back(&plan);
-            assert!(!Sample::of(&plan, &report).failed(), "{name}, seed {seed}: {:?}", report.reason());
+            assert!(
+                !Sample::of(&plan, &assessment).failed(),
+                "{name}, seed {seed}: {:?}",
+                assessment.reason()
+            );
         }
     }
 }
@@ -119,12 +123,12 @@ fn a_finding_of_safety_has_no_time_for_recovery_and_fails_as_a_scenario() {
     profile.cluster.bug = Some(Bug::AckBeforeFlush);
     let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
     let finding =
-        (0..20).map(|seed| hunter.run(seed)).find(|run| Sample::of(&run.plan, &run.report).failed());
-    let RandomRun { plan, report, .. } = finding.expect("the bug is caught");
+        (0..20).map(|seed| hunter.run(seed)).find(|run| Sample::of(&run.plan, &run.assessment).failed());
+    let RandomRun { plan, assessment, .. } = finding.expect("the bug is caught");
     reads_back(&plan);
     assert!(Time::ZERO + plan.duration <= plan.settle.expect("it settles").loaded() + Duration::from_secs(1));
     let again = crate::hunt::report(&plan);
-    assert!(report.failed() && (again.verdict, again.digest) == (report.verdict, report.digest));
+    assert!(assessment.failed() && (again.verdict, again.digest) == (assessment.verdict, assessment.digest));
 }
 
 #[test]

@@ -18,9 +18,9 @@ fn no_hunt_accuses_a_lawful_variant() {
 
         let mut hunter = hunt.hunter();
         for seed in asked_seeds().unwrap_or_else(|| some_of(0..20)) {
-            let RandomRun { plan, report, .. } = hunter.run(seed);
-            if Failure::of(&report).is_some() {
-                let reason = report.reason().unwrap_or_default();
+            let RandomRun { plan, assessment, .. } = hunter.run(seed);
+            if Failure::of(&assessment).is_some() {
+                let reason = assessment.reason().unwrap_or_default();
                 complaints.push(format!(
                     "A Raft that {}, seed {seed}: {reason}\n{}",
                     variant.name,
@@ -42,7 +42,7 @@ fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_member
     let mut runs = (200..500).map(|turn| hunter.run(8 * turn));
     let found =
         runs.find(|run| run.plan.description().contains("a quorum has to commit")).expect("a failed probe");
-    assert!(Failure::of(&found.report).is_some());
+    assert!(Failure::of(&found.assessment).is_some());
 
     let mut correct = found.plan;
     correct.cluster.implementation = Implementation::Squall;

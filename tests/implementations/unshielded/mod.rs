@@ -18,8 +18,8 @@ fn first_failure(software: SharedSoftware, mut seeds: Range<u64>) -> Option<(u64
     let profile = crate::hunt::shipped("default");
     let mut hunter = crate::hunt::hunt_over(software, &profile, Strategy::Blind).hunter();
     seeds.find_map(|seed| {
-        let report = hunter.run(seed).report;
-        report.reason().filter(|_| report.failed()).map(|reason| (seed, reason))
+        let assessment = hunter.run(seed).assessment;
+        assessment.reason().filter(|_| assessment.failed()).map(|reason| (seed, reason))
     })
 }
 

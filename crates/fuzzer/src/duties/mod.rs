@@ -116,8 +116,8 @@ pub(crate) fn demand(drawn: &Plan, seed: u64, tested: Tested, has_coverage: bool
             // Premises can only excuse a failure, and watching them takes time.
             brief.premises.clear();
 
-            let (report, reached) = run_cheaply(&brief, has_coverage);
-            let Some(failure) = Failure::of(&report) else { return Some(Outcome::Met(reached)) };
+            let (assessment, reached) = run_cheaply(&brief, has_coverage);
+            let Some(failure) = Failure::of(&assessment) else { return Some(Outcome::Met(reached)) };
 
             // More time can't excuse a broken rule, and would only make its scenario long. But correct
             // software may need that time to meet the expectations.
@@ -170,13 +170,13 @@ fn run_cheaply(plan: &Plan, has_coverage: bool) -> (Assessment, Vec<Point>) {
     let mut coverage = has_coverage.then(|| Coverage::new(plan.cluster.nodes()));
     let run = Run::new(plan).without_digest().maybe_observed_by(coverage.as_mut());
     let run = run.judge_with(judges(plan).without_causes());
-    let report = run.assess();
+    let assessment = run.assess();
 
     // A fault counts only if it took effect.
-    let mut reached = Feature::points_of(plan, &run.judges, &report);
+    let mut reached = Feature::points_of(plan, &run.judges, &assessment);
     let observed = coverage.into_iter().flat_map(Coverage::into_reached);
     reached.extend(observed.filter(|point| !matches!(point, Point::Fault(_))));
-    (report, reached)
+    (assessment, reached)
 }
 
 fn judges(plan: &Plan) -> Judges {

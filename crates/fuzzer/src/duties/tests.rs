@@ -38,11 +38,17 @@ fn the_scenario_of_a_duty_passes_also_if_its_run_goes_another_way() {
         for seed in [duty.seed, duty.seed + 1] {
             let found = Some(Found { version: "0.1.6".into(), seed, digest: 0 });
             let plan = Plan { seed, found, ..duty.clone() };
-            let report = Run::new(&plan).without_digest().judge().assess();
-            assert_eq!(report.verdict, RunVerdict::Pass, "{:?}\n{}", report.reason(), scenario::write(&plan));
+            let assessment = Run::new(&plan).without_digest().judge().assess();
+            assert_eq!(
+                assessment.verdict,
+                RunVerdict::Pass,
+                "{:?}\n{}",
+                assessment.reason(),
+                scenario::write(&plan)
+            );
 
-            if report.expectations.iter().any(|expected| expected.verdict == Judgement::Waived) {
-                assert_ne!(seed, duty.seed, "a premise is untrue: {:?}", report.expectations);
+            if assessment.expectations.iter().any(|expected| expected.verdict == Judgement::Waived) {
+                assert_ne!(seed, duty.seed, "a premise is untrue: {:?}", assessment.expectations);
                 waived += 1;
             }
         }

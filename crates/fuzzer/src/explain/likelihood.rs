@@ -59,21 +59,21 @@ impl Likelihood {
 
     /// The curve for a run of this plan, from at most `runs` whole runs. `None` if it has not failed, or if
     /// they are too few.
-    pub fn of(plan: &Plan, report: &Assessment, runs: u64) -> Option<Self> {
+    pub fn of(plan: &Plan, assessment: &Assessment, runs: u64) -> Option<Self> {
         if plan.expectations.iter().any(|expectation| matches!(expectation, Expectation::Violates(_))) {
             // A violation that the scenario expects was decided at some time too.
             let plan = Plan { expectations: Vec::new(), ..plan.clone() };
             return Self::of(&plan, &Run::new(&plan).judge().assess(), runs);
         }
-        if report.ending != Ending::Finished {
+        if assessment.ending != Ending::Finished {
             return None;
         }
-        let failure = Failure::of(report)?;
+        let failure = Failure::of(assessment)?;
 
         let (_, longest_timeout) = plan.cluster.raft.election_timeout;
         let patience = longest_timeout.saturating_mul(PATIENCE);
         let until = (failure.at + patience).min(Time::ZERO + plan.duration);
-        let moments = affordable_moments(runs, report.simulated, until);
+        let moments = affordable_moments(runs, assessment.simulated, until);
         if moments < FEWEST_MOMENTS {
             return None;
         }
@@ -192,8 +192,8 @@ fn fails(plan: &Plan, beginning: &Beginning<'_, Judges>, luck: u32, until: Time,
         return false;
     }
 
-    let report = Run::new(plan).until(until).seen_by(judges, ended).assess();
-    Failure::of(&report).is_some_and(|other| other.signature == failure.signature)
+    let assessment = Run::new(plan).until(until).seen_by(judges, ended).assess();
+    Failure::of(&assessment).is_some_and(|other| other.signature == failure.signature)
 }
 
 /// Collects the events that may decide a run.

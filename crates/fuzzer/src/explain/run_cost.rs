@@ -28,19 +28,19 @@ const EVENTS_PER_FAULT: u64 = 20;
 /// To send, check and store this many bytes of a value on one node takes as long as an event.
 const BYTES_PER_EVENT: u64 = 512;
 
-/// The cost of the run of this report, in usual events.
-pub fn weighted_events(plan: &Plan, report: &Assessment) -> u64 {
-    let end = report.simulated.nanos();
+/// The cost of the run of this assessment, in usual events.
+pub fn weighted_events(plan: &Plan, assessment: &Assessment) -> u64 {
+    let end = assessment.simulated.nanos();
     let lengths =
-        report.faults.iter().filter_map(|fault| fault.to_ns.unwrap_or(end).checked_sub(fault.from_ns?));
+        assessment.faults.iter().filter_map(|fault| fault.to_ns.unwrap_or(end).checked_sub(fault.from_ns?));
     let mean_active = lengths.fold(0, u64::saturating_add) / end.max(1);
 
-    let events = cost_of_run(plan, &report.counters).max(report.events);
-    let of_faults = report.faults.len() as u64 * (EVENTS_PER_FAULT + mean_active);
+    let events = cost_of_run(plan, &assessment.counters).max(assessment.events);
+    let of_faults = assessment.faults.len() as u64 * (EVENTS_PER_FAULT + mean_active);
 
     let value_bytes = plan.clients.as_ref().map_or(0, |clients| u64::from(clients.value_bytes));
     let of_values =
-        report.service.invoked * u64::from(plan.cluster.nodes()) * (value_bytes / BYTES_PER_EVENT);
+        assessment.service.invoked * u64::from(plan.cluster.nodes()) * (value_bytes / BYTES_PER_EVENT);
     of_values + events.saturating_mul(FAULTS_PER_EVENT + mean_active) / FAULTS_PER_EVENT + of_faults
 }
 
@@ -83,8 +83,8 @@ mod tests {
         let text = r#"(format: 1, name: "blobs", duration: "1s", cluster: (voters: 3),
             clients: (count: 1, arrival: OpenLoop(rate: 20), value_bytes: "128KiB"))"#;
         let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
-        let report = Run::new(&plan).judge().assess();
-        assert!(weighted_events(&plan, &report) > 10 * report.events);
+        let assessment = Run::new(&plan).judge().assess();
+        assert!(weighted_events(&plan, &assessment) > 10 * assessment.events);
     }
 
     #[test]
@@ -95,9 +95,10 @@ mod tests {
                     for: Constant("{length}"), do: Starve(kind: Heartbeats, to: Node(1)))])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-            let report = Run::new(&plan).judge().assess();
-            let of_events = weighted_events(&plan, &report) - report.faults.len() as u64 * EVENTS_PER_FAULT;
-            of_events / cost_of_run(&plan, &report.counters).max(report.events)
+            let assessment = Run::new(&plan).judge().assess();
+            let of_events =
+                weighted_events(&plan, &assessment) - assessment.faults.len() as u64 * EVENTS_PER_FAULT;
+            of_events / cost_of_run(&plan, &assessment.counters).max(assessment.events)
         };
         assert_eq!(factor("1ms"), 1);
         assert!(factor("300ms") > 3);

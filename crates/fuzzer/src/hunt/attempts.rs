@@ -89,10 +89,11 @@ impl FirstAttempt {
         judged.outcome.cut = scout.has_recovered && plan.expectations.iter().any(expects_leader);
 
         // A broken promise is a violation that does not end the run.
-        let report = judged.assess();
-        let has_violation = report.verdict == RunVerdict::Safety && judged.judges.first_violation().is_some();
-        let doubt = match Failure::of(&report) {
-            _ if judged.judges.accuse() => Some(Doubt::BrokenRule { after: report.simulated }),
+        let assessment = judged.assess();
+        let has_violation =
+            assessment.verdict == RunVerdict::Safety && judged.judges.first_violation().is_some();
+        let doubt = match Failure::of(&assessment) {
+            _ if judged.judges.accuse() => Some(Doubt::BrokenRule { after: assessment.simulated }),
             Some(failure) if has_violation => Some(Doubt::BrokenRule { after: failure.at.since(Time::ZERO) }),
             _ if is_flooded => Some(Doubt::Flood),
             Some(_) if scout.has_recovered => Some(Doubt::EarlyFailure),
@@ -100,7 +101,7 @@ impl FirstAttempt {
         };
 
         let judges = judged.judges;
-        let run = RandomRun::new(plan, report, &judges, scout.coverage);
+        let run = RandomRun::new(plan, assessment, &judges, scout.coverage);
         let lesson = scout.situations.map(|situations| (situations, scout.probes.faults.clone()));
         Self { run, lesson, recovery, probes: Some(scout.probes), doubt }
     }
@@ -115,14 +116,14 @@ impl FirstAttempt {
 
             // With a limit at the point where the scout stopped it, a flood fails as a scenario too.
             Some(Doubt::Flood) => {
-                (run_whole(hunt, Plan { events: NonZeroU64::new(run.report.events), ..run.plan }), None)
+                (run_whole(hunt, Plan { events: NonZeroU64::new(run.assessment.events), ..run.plan }), None)
             }
             None if !needs_more_events(hunt, &run) => (run, probes),
             None | Some(Doubt::EarlyFailure) => (run_whole(hunt, hunt.prepared(run.plan)), None),
         };
 
         // Each further attempt has a later end.
-        while recovery.goes_on(&mut run.plan, &mut run.report) {
+        while recovery.goes_on(&mut run.plan, &mut run.assessment) {
             run = run_whole(hunt, hunt.prepared(run.plan));
         }
         (run, probes)
@@ -135,29 +136,29 @@ fn without_recovery(hunt: &Hunt<'_>, first: RandomRun, after: Duration) -> Rando
         return first;
     }
 
-    let RandomRun { mut plan, report, .. } = first;
+    let RandomRun { mut plan, assessment, .. } = first;
     let needed = plan.settle.map_or(plan.duration, |settle| settle.loaded().since(Time::ZERO)).max(after);
     plan.duration = Duration::from_secs(needed.nanos() / 1_000_000_000 + 1).min(plan.duration);
     plan.expectations.clear();
 
     let mut again = run_whole(hunt, hunt.prepared(plan));
-    repeat::keep_own_violation(report, &mut again.report);
+    repeat::keep_own_violation(assessment, &mut again.assessment);
     again
 }
 
 /// Whether a first attempt has reached its limit of events, although it may be a busy run and no flood.
 fn needs_more_events(hunt: &Hunt<'_>, first: &RandomRun) -> bool {
-    let RandomRun { plan, report, .. } = first;
+    let RandomRun { plan, assessment, .. } = first;
     let has_reached_limit =
-        hunt.events.is_none() && matches!(report.ending.livelock(), Some(Livelock::Events(_)));
-    if !has_reached_limit || is_flood(plan, report.simulated) {
+        hunt.events.is_none() && matches!(assessment.ending.livelock(), Some(Livelock::Events(_)));
+    if !has_reached_limit || is_flood(plan, assessment.simulated) {
         return false;
     }
 
     // A long calm beginning would explain the events of a late flood. So the later half is judged alone.
     let first_half = Plan { events: Some(HALF_OF_FIRST_LIMIT), ..plan.clone() };
     match Run::new(&first_half).watch(&mut ()) {
-        Ok(halfway) => !is_flood(plan, (Time::ZERO + report.simulated).since(halfway.time)),
+        Ok(halfway) => !is_flood(plan, (Time::ZERO + assessment.simulated).since(halfway.time)),
         Err(_) => true,
     }
 }
@@ -167,8 +168,8 @@ fn run_whole(hunt: &Hunt<'_>, plan: Plan) -> RandomRun {
     let mut coverage = coverage(hunt, &plan);
     let judged = Run::new(&plan).maybe_observed_by(coverage.as_mut()).judge_with(judges(&plan));
 
-    let (report, judges) = (judged.assess(), judged.judges);
-    RandomRun::new(plan, report, &judges, coverage)
+    let (assessment, judges) = (judged.assess(), judged.judges);
+    RandomRun::new(plan, assessment, &judges, coverage)
 }
 
 /// Runs a plan to its end, and finds the moments for its probes.
@@ -177,8 +178,8 @@ fn run_whole_for_probes(hunt: &Hunt<'_>, plan: Plan) -> (RandomRun, Probes) {
     let ended = Run::new(&plan).watch(&mut scout);
     let judged = Run::new(&plan).seen_by(scout.judges, ended);
 
-    let (report, judges) = (judged.assess(), judged.judges);
-    (RandomRun::new(plan, report, &judges, scout.coverage), scout.probes)
+    let (assessment, judges) = (judged.assess(), judged.judges);
+    (RandomRun::new(plan, assessment, &judges, scout.coverage), scout.probes)
 }
 
 fn judges(plan: &Plan) -> Judges {

@@ -168,7 +168,7 @@ fn attempt(
     if let Some((learner, choice)) = chosen_by
         && let Some((situations, faults)) = first.lesson.take()
     {
-        learner.learn(choice, situations, faults, &first.run.report);
+        learner.learn(choice, situations, faults, &first.run.assessment);
     }
     first
 }
@@ -176,7 +176,7 @@ fn attempt(
 /// Probes a run that has passed. The first probe that fails takes its place. Only a run with a `turn` may
 /// have its quorums probed.
 fn probe(hunt: &Hunt<'_>, run: &mut RandomRun, probes: &Probes, turn: Option<u64>) {
-    if Failure::of(&run.report).is_some() {
+    if Failure::of(&run.assessment).is_some() {
         return;
     }
 
@@ -189,8 +189,8 @@ fn probe(hunt: &Hunt<'_>, run: &mut RandomRun, probes: &Probes, turn: Option<u64
 
     for plan in probes.of_stall(&run.plan, tested).into_iter().chain(doubtful).chain(asking) {
         let plan = hunt.prepared(plan);
-        if let Some(report) = quiet_probe::failure(&plan) {
-            (run.plan, run.report) = (plan, report);
+        if let Some(assessment) = quiet_probe::failure(&plan) {
+            (run.plan, run.assessment) = (plan, assessment);
             return;
         }
     }
@@ -198,7 +198,7 @@ fn probe(hunt: &Hunt<'_>, run: &mut RandomRun, probes: &Probes, turn: Option<u64
 
 /// Tests the duty of a seed whose run has passed. If the software misses the duty, that run takes its place.
 fn test_duty(hunt: &Hunt<'_>, run: &mut RandomRun, seed: u64) {
-    if Failure::of(&run.report).is_some() {
+    if Failure::of(&run.assessment).is_some() {
         return;
     }
 
@@ -209,7 +209,7 @@ fn test_duty(hunt: &Hunt<'_>, run: &mut RandomRun, seed: u64) {
     }
 
     match duties::demand(&run.plan, seed, hunt.tested(), hunt.has_coverage) {
-        Some(duties::Outcome::Missed(missed)) => (run.plan, run.report) = *missed,
+        Some(duties::Outcome::Missed(missed)) => (run.plan, run.assessment) = *missed,
         Some(duties::Outcome::Met(reached)) => run.effects.extend(reached),
         None => run.unjudged.push(Unjudged::Duty),
     }
@@ -217,16 +217,17 @@ fn test_duty(hunt: &Hunt<'_>, run: &mut RandomRun, seed: u64) {
 
 /// Makes the plan of a run the scenario that a user gets to see.
 fn record(hunt: &Hunt<'_>, mut run: RandomRun) -> RandomRun {
-    demands::state_failed(&mut run.plan, &run.report);
+    demands::state_failed(&mut run.plan, &run.assessment);
 
     if cut_short::applies_to(&run.plan)
-        && let Some(failure) = Failure::of(&run.report).filter(|failure| failure.signature.rule().is_some())
+        && let Some(failure) =
+            Failure::of(&run.assessment).filter(|failure| failure.signature.rule().is_some())
     {
-        (run.plan, run.report) = cut_short::finding(&run.plan, &failure);
+        (run.plan, run.assessment) = cut_short::finding(&run.plan, &failure);
     }
 
     // A scenario names the usual limit of events only if it fails by that.
-    if run.report.ending.livelock().is_none() {
+    if run.assessment.ending.livelock().is_none() {
         run.plan.events = hunt.events;
     }
     run

@@ -10,9 +10,9 @@ use squall_language::adapters::Unexpressed;
 pub struct RandomRun {
     /// Its plan. If it was learned, it may have the seed of the run that it varies.
     pub plan: Plan,
-    /// Its report. If the run failed, the plan as a scenario gives the same run. One that passed may have
+    /// Its assessment. If the run failed, the plan as a scenario gives the same run. One that passed may have
     /// ended before its plan does.
-    pub report: Assessment,
+    pub assessment: Assessment,
     /// What was drawn, but the implementation does not support.
     pub left_out: Vec<Unexpressed>,
     /// Its coverage, if recorded.
@@ -25,9 +25,14 @@ pub struct RandomRun {
 
 impl RandomRun {
     /// A run that these judges have seen. Nothing is left out of it yet.
-    pub(super) fn new(plan: Plan, report: Assessment, judges: &Judges, coverage: Option<Coverage>) -> Self {
-        let effects = Feature::points_of(&plan, judges, &report);
+    pub(super) fn new(
+        plan: Plan,
+        assessment: Assessment,
+        judges: &Judges,
+        coverage: Option<Coverage>,
+    ) -> Self {
+        let effects = Feature::points_of(&plan, judges, &assessment);
         let unjudged = Unjudged::by(judges, &plan);
-        Self { plan, report, left_out: Vec::new(), coverage, effects, unjudged }
+        Self { plan, assessment, left_out: Vec::new(), coverage, effects, unjudged }
     }
 }

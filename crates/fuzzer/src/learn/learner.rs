@@ -129,24 +129,24 @@ impl Learner {
         }
     }
 
-    /// Learns from the run of a choice: from its situations, its faults and its report.
+    /// Learns from the run of a choice: from its situations, its faults and its assessment.
     pub(crate) fn learn(
         &mut self,
         choice: Choice,
         situations: Situations,
         faults: Resolver,
-        report: &Assessment,
+        assessment: &Assessment,
     ) {
         let reached = situations.into_reached();
         let place = choice.corpus;
-        self.corpora[place].count_run(&reached, report.events);
+        self.corpora[place].count_run(&reached, assessment.events);
 
         // A failed run is neither followed up nor kept, since its variations would mostly fail alike.
-        if Failure::of(report).is_some() {
+        if Failure::of(assessment).is_some() {
             self.suspect = None;
         } else {
             self.note_if_suspect(&choice, &reached);
-            self.corpora[place].keep(choice.recipe, reached, faults, report.events);
+            self.corpora[place].keep(choice.recipe, reached, faults, assessment.events);
         }
 
         // Every run makes some situations more common, which changes the worth of all that are kept.

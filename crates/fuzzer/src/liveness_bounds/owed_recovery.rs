@@ -79,7 +79,7 @@ impl Goal {
 impl Recovery {
     /// Decides what a drawn plan owes, and gives it the expectations for its first attempt.
     ///
-    /// The caller then runs the plan and passes the report to `goes_on`, until that returns false.
+    /// The caller then runs the plan and passes the assessment to `goes_on`, until that returns false.
     pub(crate) fn begin(plan: &mut Plan, tested: Tested) -> Self {
         // The drawn bounds don't hold for software with other timers, and a bound of the user replaces them.
         if tested.timers != Timers::Drawn || tested.bound.is_some() {
@@ -106,29 +106,29 @@ impl Recovery {
         recovery
     }
 
-    /// Decides from the report on an attempt whether another one is due. If so, this prepares the plan for it
+    /// Decides from an assessed attempt whether another one is due. If so, this prepares the plan for it
     /// and returns true.
     ///
-    /// A run that has failed for good loses its provisional expectations, in both the plan and the report.
-    pub(crate) fn goes_on(&self, plan: &mut Plan, report: &mut Assessment) -> bool {
+    /// A run that has failed for good loses its provisional expectations, in the plan and the assessment.
+    pub(crate) fn goes_on(&self, plan: &mut Plan, assessment: &mut Assessment) -> bool {
         let calm = calm(plan);
         let is_final = |expectation: &Expectation| self.pending_bound(expectation, calm).is_none();
 
         // More time does not help a run that broke a rule, or that missed an expectation with its full bound.
-        let broke_rule = report.verdict > RunVerdict::Expectation;
-        let missed_final = report
+        let broke_rule = assessment.verdict > RunVerdict::Expectation;
+        let missed_final = assessment
             .expectations
             .iter()
             .any(|judged| judged.verdict == Judgement::Failed && is_final(&judged.expectation));
         if broke_rule || missed_final {
             plan.expectations.retain(is_final);
-            report.expectations.retain(|judged| is_final(&judged.expectation));
+            assessment.expectations.retain(|judged| is_final(&judged.expectation));
             return false;
         }
 
         // The run is over if all provisional expectations have held. Otherwise the earliest of their full
         // bounds is the next at which it can fail.
-        let unmet = report.expectations.iter().filter(|judged| judged.verdict != Judgement::Held);
+        let unmet = assessment.expectations.iter().filter(|judged| judged.verdict != Judgement::Held);
         let full_bounds = unmet.filter_map(|judged| self.pending_bound(&judged.expectation, calm));
         let Some(full_bound) = full_bounds.min() else { return false };
 

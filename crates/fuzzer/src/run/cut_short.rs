@@ -17,23 +17,23 @@ use squall_language::adapters::command_in;
 /// How long a finding goes on after its failure.
 const AFTERMATH: Duration = Duration::from_millis(1);
 
-/// Whether the runs of this plan stop at a broken rule. Their reports are no findings before [`finding`].
+/// Whether the runs of this plan stop at a broken rule. Their assessments are no findings before [`finding`].
 pub(crate) fn applies_to(plan: &Plan) -> bool {
     command_in(plan.cluster.implementation.name()).is_some()
 }
 
-/// A scenario that ends just after the plan has broken a rule, with its report.
+/// A scenario that ends just after the plan has broken a rule, with its assessment.
 pub(crate) fn finding(plan: &Plan, failure: &Failure) -> (Plan, Assessment) {
     let with_report = |plan: Plan| {
-        let report = Run::new(&plan).judge().assess();
-        (plan, report)
+        let assessment = Run::new(&plan).judge().assess();
+        (plan, assessment)
     };
     let short = script_until(plan, failure.at + AFTERMATH).map(with_report);
 
     // Some rules are judged later than the time that they name, and need the whole run. But the short one may
     // fail by another rule, since harm in its aftermath outweighs a wrong step.
-    let breaks_rule = |(_, report): &(Plan, Assessment)| {
-        Failure::of(report).is_some_and(|it| it.signature.rule().is_some())
+    let breaks_rule = |(_, assessment): &(Plan, Assessment)| {
+        Failure::of(assessment).is_some_and(|it| it.signature.rule().is_some())
     };
     short
         .filter(breaks_rule)

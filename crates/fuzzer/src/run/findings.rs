@@ -12,7 +12,7 @@ use squall_language::scenario::{self, Errors};
 #[derive(Debug)]
 pub struct Finding {
     /// The verdict.
-    pub report: Assessment,
+    pub assessment: Assessment,
     /// The last records before the first violation.
     pub evidence: Option<Evidence>,
     /// The failure; `None` if it did not fail.
@@ -25,8 +25,13 @@ pub struct Finding {
 pub fn find(plan: &Plan) -> Finding {
     let mut resolver = Resolver::default();
     let run = Run::new(plan).observed_by(&mut resolver).one_of_many().judge();
-    let (report, evidence) = (run.assess(), run.evidence());
-    Finding { failure: Failure::of(&report), report, evidence, script: resolver.script(plan, plan.seed) }
+    let (assessment, evidence) = (run.assess(), run.evidence());
+    Finding {
+        failure: Failure::of(&assessment),
+        assessment,
+        evidence,
+        script: resolver.script(plan, plan.seed),
+    }
 }
 
 /// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::shrink::search::Shrink). Only a
@@ -44,12 +49,12 @@ pub(crate) fn judged_attempt(plan: &Plan) -> (Trial, Assessment, Judges) {
     let judges = Judges::new(plan).stopping_at_violation(true);
     let run = Run::new(plan).without_digest();
     let run = run.maybe_observed_by(resolver.as_mut()).judge_with(judges);
-    let report = run.assess();
+    let assessment = run.assess();
 
-    let failed = Failure::of(&report).filter(|_| is_scenario(plan));
+    let failed = Failure::of(&assessment).filter(|_| is_scenario(plan));
     let failed = failed
         .map(|failure| (failure, resolver.map_or_else(|| script(plan), |it| it.script(plan, plan.seed))));
-    (Trial { failed, events: report.events }, report, run.judges)
+    (Trial { failed, events: assessment.events }, assessment, run.judges)
 }
 
 /// The failure of a plan with its seed, up to the first violation. `None` if it does not fail, or is no valid

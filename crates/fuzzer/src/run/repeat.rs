@@ -31,20 +31,20 @@ pub const fn is_repeated(number: u64, seed: u64) -> bool {
 ///
 /// A run of Squall's own Raft that passes is not repeated: Squall's tests show that it is deterministic.
 pub fn repeat(
-    mut report: Assessment,
+    mut assessment: Assessment,
     (is_chosen, fail_fast): (bool, bool),
     again: &MakeRun<'_>,
 ) -> Assessment {
-    let has_failed = Failure::of(&report).is_some();
+    let has_failed = Failure::of(&assessment).is_some();
     if !has_failed && (!is_chosen || is_deterministic(&again())) {
-        return report;
+        return assessment;
     }
     let is_same = || {
         let run = again();
         let judges = Judges::new(&run.plan).stopping_at_violation(fail_fast);
-        run.judge_with(judges).outcome.digest == report.digest
+        run.judge_with(judges).outcome.digest == assessment.digest
     };
-    let difference = if has_failed || report.events <= MOST_EVENTS {
+    let difference = if has_failed || assessment.events <= MOST_EVENTS {
         (!is_same()).then(|| first_difference(u64::MAX, again))
     } else {
         first_difference(MOST_EVENTS, again).map(Some)
@@ -54,10 +54,10 @@ pub fn repeat(
             || "two runs had different digests, but two more runs were equal".into(),
             |difference| difference.between("once", "again"),
         );
-        report.nondeterminism = Some(format!("{shown}\n{ADVICE}"));
-        report.verdict = RunVerdict::Nondeterminism;
+        assessment.nondeterminism = Some(format!("{shown}\n{ADVICE}"));
+        assessment.verdict = RunVerdict::Nondeterminism;
     }
-    report
+    assessment
 }
 
 /// Lets the repetition of a run fail like the `first`, if only that has broken a rule of the software's own.

@@ -30,21 +30,21 @@ const CONTROL_SEEDS: u64 = 3;
 /// same cause, and with a quorum if the script had one. If other software or a planted bug fails where
 /// Squall's Raft does not, that has to stay so.
 pub fn attempts_like(script: &Plan) -> impl FnMut(&Plan) -> Trial + use<> {
-    let (_, report, mut judges) = judged_attempt(script);
-    let is_harmful = does_harm(&report, &mut judges);
-    let original = Original::new(script, &report, &judges);
+    let (_, assessment, mut judges) = judged_attempt(script);
+    let is_harmful = does_harm(&assessment, &mut judges);
+    let original = Original::new(script, &assessment, &judges);
     move |plan| match &original {
         Some(original) => original.attempt(plan),
         None => {
-            let (Trial { failed, events }, report, mut judges) = judged_attempt(plan);
-            Trial { failed: failed.filter(|_| !is_harmful || does_harm(&report, &mut judges)), events }
+            let (Trial { failed, events }, assessment, mut judges) = judged_attempt(plan);
+            Trial { failed: failed.filter(|_| !is_harmful || does_harm(&assessment, &mut judges)), events }
         }
     }
 }
 
 /// Whether a run fails by a rule that it has violated, and not just put at risk.
-fn does_harm(report: &Assessment, judges: &mut Judges) -> bool {
-    let Some(Signature::Safety(rule)) = Signature::of(report) else { return false };
+fn does_harm(assessment: &Assessment, judges: &mut Judges) -> bool {
+    let Some(Signature::Safety(rule)) = Signature::of(assessment) else { return false };
     judges.checkers_mut().mistake(rule.name()).is_some_and(|mistake| mistake.does_harm())
 }
 
@@ -90,14 +90,14 @@ impl Features {
 
 impl Original {
     /// `None` if the script fails otherwise, or not at all.
-    fn new(script: &Plan, report: &Assessment, judges: &Judges) -> Option<Self> {
-        let signature = Signature::of(report)?;
-        let expectation = report
+    fn new(script: &Plan, assessment: &Assessment, judges: &Judges) -> Option<Self> {
+        let signature = Signature::of(assessment)?;
+        let expectation = assessment
             .expectations
             .iter()
             .find(|it| it.verdict == Judgement::Failed && signature.is_of(it))?
             .expectation;
-        let likeness = likeness(script, report, judges, expectation)?;
+        let likeness = likeness(script, assessment, judges, expectation)?;
         let mut runs = Runs { plan: script, expectation, events: 0 };
         let is_reference = script.cluster.implementation == Implementation::Squall && !script.breaks_raft();
         let reference_misses =
@@ -120,11 +120,11 @@ impl Original {
             return Trial { failed: None, events: 0 };
         }
 
-        let (Trial { failed, events }, report, judges) = judged_attempt(plan);
+        let (Trial { failed, events }, assessment, judges) = judged_attempt(plan);
         let mut runs = Runs { plan, expectation: self.expectation, events };
         let failed = failed.filter(|(failure, _)| {
             failure.signature == self.signature
-                && likeness(plan, &report, &judges, self.expectation)
+                && likeness(plan, &assessment, &judges, self.expectation)
                     .is_some_and(|it| self.is_like(&it, &mut runs))
         });
         Trial { failed, events: runs.events }
@@ -146,8 +146,13 @@ impl Original {
     }
 }
 
-fn likeness(plan: &Plan, report: &Assessment, judges: &Judges, expectation: Expectation) -> Option<Likeness> {
-    Some(Likeness::new(plan, report, expectation, judges.shortfall(report)?))
+fn likeness(
+    plan: &Plan,
+    assessment: &Assessment,
+    judges: &Judges,
+    expectation: Expectation,
+) -> Option<Likeness> {
+    Some(Likeness::new(plan, assessment, expectation, judges.shortfall(assessment)?))
 }
 
 /// Further runs of a plan that fails an expectation.
@@ -195,8 +200,8 @@ impl Runs<'_> {
     /// The verdict on the expectation in a control run.
     fn verdict(&mut self, plan: Plan) -> Option<Judgement> {
         let plan = Plan { expectations: vec![self.expectation], ..plan };
-        let report = Run::new(&plan).without_digest().judge().assess();
-        self.events += report.events;
-        report.expectations.first().map(|expected| expected.verdict)
+        let assessment = Run::new(&plan).without_digest().judge().assess();
+        self.events += assessment.events;
+        assessment.expectations.first().map(|expected| expected.verdict)
     }
 }

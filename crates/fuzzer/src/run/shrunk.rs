@@ -68,27 +68,27 @@ pub fn head(
     from: &str,
     plan: &Plan,
     signature: &Signature,
-    (report, evidence): (&Assessment, Option<&Evidence>),
+    (assessment, evidence): (&Assessment, Option<&Evidence>),
     kind: Names<'_>,
 ) -> String {
     let mut lines = vec![
         format!("{}{from} with seed {}.", BEGINNING.trim_start_matches("// "), plan.seed),
         format!("It fails by: {signature}."),
     ];
-    for check in &report.checks {
+    for check in &assessment.checks {
         if let Verdict::Violated(violation) = &check.verdict
             && check.name == signature.to_string()
         {
             lines.push(format!("At {}: {}.", violation.time, violation.message));
         }
     }
-    for expected in &report.expectations {
+    for expected in &assessment.expectations {
         if expected.verdict == Judgement::Failed && signature.is_of(expected) {
             lines.push(format!("{}: {}.", expected.text, expected.why));
         }
     }
     lines.push(format!("version: {}", env!("CARGO_PKG_VERSION")));
-    lines.push(format!("digest: {}", report.digest));
+    lines.push(format!("digest: {}", assessment.digest));
     lines.extend(plan.cluster.implementation.guest_package().map(|package| format!("by: {package}")));
     if let (Some(evidence), Some(_)) = (evidence, signature.rule()) {
         lines.push(String::new());
@@ -143,7 +143,7 @@ mod tests {
     fn every_line_of_a_head_is_a_comment() {
         let (plan, _) = scenario::read(squall_scenarios::script("local-read")).expect("a scenario");
         let found = crate::runner::find(&plan);
-        let failed = (&found.report, found.evidence.as_ref());
+        let failed = (&found.assessment, found.evidence.as_ref());
         let signature = Signature::Safety(Property::Linearizability);
         let head =
             head("x.ron", &plan, &signature, failed, &|kind| message_kinds::kind_name(kind).to_owned());

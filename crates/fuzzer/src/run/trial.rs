@@ -47,7 +47,7 @@ pub fn judged_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
     let mut both = Both { judges: &mut judges, others: &mut [&mut watch], others_may_end: true };
     let end = run.watch(&mut both)?;
 
-    // A report would take longer than such a short run, so it is made only where there is something to judge.
+    // An assessment would take longer than such a short run, so it is made only if something is amiss.
     let is_clean = |check: &Check| matches!(check.verdict, Verdict::Held(_) | Verdict::Vacuous);
     if watch.is_done() && judges.audit().is_none() && judges.verdicts().iter().all(is_clean) {
         return Ok(watch.finish(end));
@@ -59,21 +59,23 @@ pub fn judged_trial(cell: &Cell, seed: u64) -> Result<WatchedRun, Panicked> {
 
 /// The verdict on the safety of a run, or that it missed its faults, and the first rule that it broke.
 fn safety(run: &JudgedRun<'_>) -> (RunVerdict, Option<&'static str>) {
-    let report = run.assess();
+    let assessment = run.assess();
 
     // A study has no goal, and a run without a leader is a result like any other.
     let is_undecided =
-        |check: &Check| matches!(check.verdict, Verdict::Undecided(_)) && report.waiver(check).is_none();
-    let verdict = match report.verdict {
+        |check: &Check| matches!(check.verdict, Verdict::Undecided(_)) && assessment.waiver(check).is_none();
+    let verdict = match assessment.verdict {
         verdict if verdict >= RunVerdict::Panicked => verdict,
-        _ if report.checks.iter().any(is_undecided) => RunVerdict::Undecided,
-        _ if !report.cut && report.untested.iter().any(|untested| untested.part != Part::Expectations) => {
+        _ if assessment.checks.iter().any(is_undecided) => RunVerdict::Undecided,
+        _ if !assessment.cut
+            && assessment.untested.iter().any(|untested| untested.part != Part::Expectations) =>
+        {
             RunVerdict::Vacuous
         }
         _ => RunVerdict::Pass,
     };
 
-    let violations = report.checks.iter().filter_map(|check| match &check.verdict {
+    let violations = assessment.checks.iter().filter_map(|check| match &check.verdict {
         Verdict::Violated(violation) => Some((violation.record, check.name)),
         _ => None,
     });

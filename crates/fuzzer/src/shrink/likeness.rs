@@ -70,24 +70,24 @@ pub(crate) struct Likeness {
 impl Likeness {
     pub(crate) fn new(
         plan: &Plan,
-        report: &Assessment,
+        assessment: &Assessment,
         expectation: Expectation,
         shortfall: Shortfall,
     ) -> Self {
         let (from, to) = shortfall.period;
         let (least_timeout, longest_timeout) = plan.cluster.raft.election_timeout;
         let lately = Time::from_nanos(from.nanos().saturating_sub(least_timeout.nanos()));
-        let end = Time::ZERO + report.simulated;
+        let end = Time::ZERO + assessment.simulated;
 
         // An election shows a loss only if there was a leader before it.
         let mut losses = BTreeSet::new();
-        for election in &report.elections {
+        for election in &assessment.elections {
             if election.why.before.is_some() && (lately..=to).contains(&election.from) {
                 losses.insert(election.why.lost);
             }
         }
 
-        let faults = |period, begun_by| faults(report, plan.cluster.nodes(), period, begun_by);
+        let faults = |period, begun_by| faults(assessment, plan.cluster.nodes(), period, begun_by);
         Self {
             losses,
             is_about_clients: is_about_clients(expectation),
@@ -95,10 +95,10 @@ impl Likeness {
             recent: faults(lately..to, end),
             older: faults(from..to, lately),
             all_faults: faults(Time::ZERO..end, end),
-            ever_lacks_quorum: Election::time_by_cause(&report.elections)
+            ever_lacks_quorum: Election::time_by_cause(&assessment.elections)
                 .iter()
                 .any(|(cause, _)| lacks_quorum(*cause)),
-            ends_without_leader: report.elections.last().is_some_and(|last| last.leader.is_none()),
+            ends_without_leader: assessment.elections.last().is_some_and(|last| last.leader.is_none()),
             voters: plan.cluster.voters,
             longest_timeout,
             shortfall,
@@ -235,12 +235,12 @@ const fn lacks_quorum(cause: Cause) -> bool {
 
 /// The kinds of the faults that were active in `period` or began at its very end, without those that began
 /// after `begun_by`. `nodes` is the size of the cluster.
-fn faults(report: &Assessment, nodes: u32, period: Range<Time>, begun_by: Time) -> Faults {
+fn faults(assessment: &Assessment, nodes: u32, period: Range<Time>, begun_by: Time) -> Faults {
     let from = period.start.nanos();
     let latest_begin = period.end.min(begun_by).nanos();
 
     let mut faults = Faults::new();
-    for fault in &report.faults {
+    for fault in &assessment.faults {
         let Some(begun) = fault.from_ns else { continue };
         let over = if fault.is_done_at_once() { begun } else { fault.to_ns.unwrap_or(u64::MAX) };
         let is_before_period = begun < from && over <= from;
@@ -248,7 +248,7 @@ fn faults(report: &Assessment, nodes: u32, period: Range<Time>, begun_by: Time) 
             continue;
         }
 
-        let hits_leader = report.leaderships.iter().any(|leadership| {
+        let hits_leader = assessment.leaderships.iter().any(|leadership| {
             let overlaps = leadership.from.nanos() < over && leadership.to.nanos() >= begun;
             overlaps && hits(fault, leadership.leader, nodes)
         });

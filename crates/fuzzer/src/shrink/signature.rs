@@ -99,21 +99,21 @@ impl Signature {
     }
 
     /// The signature of a run; `None` if it did not fail.
-    pub fn of(report: &Assessment) -> Option<Self> {
-        match report.verdict {
+    pub fn of(assessment: &Assessment) -> Option<Self> {
+        match assessment.verdict {
             RunVerdict::Pass | RunVerdict::Vacuous | RunVerdict::Undecided | RunVerdict::Nondeterminism => {
                 None
             }
-            RunVerdict::Safety => first_violation(report).map(|(_, signature)| signature),
+            RunVerdict::Safety => first_violation(assessment).map(|(_, signature)| signature),
             // Either the software under test panicked within the run, or the run itself did.
-            RunVerdict::Panicked => match report.ending.failure() {
-                None => first_violation(report).map(|(_, signature)| signature),
+            RunVerdict::Panicked => match assessment.ending.failure() {
+                None => first_violation(assessment).map(|(_, signature)| signature),
                 Some(message) => Some(Self::Panicked(without_numbers(message))),
             },
             RunVerdict::Livelock => Some(Self::Livelock),
             RunVerdict::Expectation => {
                 let first =
-                    report.expectations.iter().find(|expected| expected.verdict == Judgement::Failed)?;
+                    assessment.expectations.iter().find(|expected| expected.verdict == Judgement::Failed)?;
                 Some(Self::Expectation(without_bounds(&first.failure())))
             }
         }
@@ -169,17 +169,17 @@ pub struct Failure {
 
 impl Failure {
     /// The failure of a run; `None` if it did not fail.
-    pub fn of(report: &Assessment) -> Option<Self> {
-        let signature = Signature::of(report)?;
+    pub fn of(assessment: &Assessment) -> Option<Self> {
+        let signature = Signature::of(assessment)?;
 
         // Only a broken rule has a time of its own. Other failures show when the run ends.
-        let at = match first_violation(report) {
+        let at = match first_violation(assessment) {
             Some((violation, _)) if signature.rule().is_some() => violation.time,
-            _ => Time::ZERO + report.simulated,
+            _ => Time::ZERO + assessment.simulated,
         };
 
         let begun = |fault: &&FaultSpan| fault.from_ns.is_some_and(|from| from <= at.nanos());
-        Some(Self { signature, at, faults: report.faults.iter().filter(begun).count() as u64 })
+        Some(Self { signature, at, faults: assessment.faults.iter().filter(begun).count() as u64 })
     }
 
     /// Whether the failure of a script is that of the original run. Expectations of a script may refer to
@@ -207,9 +207,9 @@ fn failed_step(signature: &str) -> Option<&str> {
 
 /// The first violation that fails the run, which an expected or waived one does not. If there are several at
 /// one record, the first in the order of properties.
-fn first_violation(report: &Assessment) -> Option<(&Violation, Signature)> {
-    let violated = report.checks.iter().filter_map(|check| match &check.verdict {
-        Verdict::Violated(violation) if report.excuse(check).is_none() => {
+fn first_violation(assessment: &Assessment) -> Option<(&Violation, Signature)> {
+    let violated = assessment.checks.iter().filter_map(|check| match &check.verdict {
+        Verdict::Violated(violation) if assessment.excuse(check).is_none() => {
             Some((violation, Signature::of_rule(check.name)))
         }
         _ => None,

@@ -36,10 +36,10 @@ impl RunFigures {
         start: Time,
         is_short: bool,
     ) -> Self {
-        let Finished { drawn, report, .. } = *run;
+        let Finished { drawn, assessment, .. } = *run;
         let figures = run.of_goal(start);
 
-        let has_broken_off = !report.cut && Time::ZERO + report.simulated < drawn.schedule.end;
+        let has_broken_off = !assessment.cut && Time::ZERO + assessment.simulated < drawn.schedule.end;
         let recovery = if has_broken_off || result.missed.iter().any(Demand::is_of_recovery) {
             Recovery::Never
         } else if figures.downtime == 0 {
@@ -51,7 +51,7 @@ impl RunFigures {
         };
 
         // A run that was ended early would have lost no more.
-        let planned_ns = if report.cut { drawn.schedule.end.since(start).nanos() } else { 0 };
+        let planned_ns = if assessment.cut { drawn.schedule.end.since(start).nanos() } else { 0 };
         let whole_ns = impact.observed_ns.max(planned_ns);
         Self {
             longest_outage_ns: figures.longest_outage,

@@ -24,10 +24,10 @@ struct Look {
     applied: Option<Index>,
 }
 
-/// The report and the judges of a run that lasts at least until `earliest`, and may end early after that.
+/// The assessment and the judges of a run that lasts at least until `earliest`, and may end early after that.
 pub fn judge_drawn(drawn: &DrawnRun, earliest: Time) -> (Assessment, Judges) {
-    let (report, run) = drawn.run_until_decided(earliest.max(drawn.earliest_end()));
-    (report, run.judges)
+    let (assessment, run) = drawn.run_until_decided(earliest.max(drawn.earliest_end()));
+    (assessment, run.judges)
 }
 
 impl DrawnRun {
@@ -60,7 +60,7 @@ impl DrawnRun {
             decided.is_some()
         });
 
-        // The report of a run that was cut would leave out the expectations.
+        // The assessment of a run that was cut would leave out the expectations.
         let Some(expectations) = decided.filter(|all| all.iter().any(has_failed)) else {
             return (run.assess(), run);
         };

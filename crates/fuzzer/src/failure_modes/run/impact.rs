@@ -75,7 +75,7 @@ pub(crate) struct Figures {
 /// A finished run, which gives the figures of any period.
 pub(crate) struct Finished<'a> {
     pub(crate) drawn: &'a DrawnRun,
-    pub(crate) report: &'a Assessment,
+    pub(crate) assessment: &'a Assessment,
     pub(crate) account: Account<'a>,
     /// None if it was not measured, as in a run without writes.
     pub(crate) time_to_catch_up: Option<Duration>,
@@ -155,7 +155,7 @@ impl Finished<'_> {
     pub(crate) fn start_of(&self, index: usize) -> Option<Time> {
         self.drawn.drawn_faults().get(index)?;
         let spans =
-            self.report.faults.iter().filter(|fault| fault.source == FaultSource::Fault(index as u32));
+            self.assessment.faults.iter().filter(|fault| fault.source == FaultSource::Fault(index as u32));
         spans.filter_map(|fault| fault.from_ns).min().map(Time::from_nanos)
     }
 
@@ -165,7 +165,7 @@ impl Finished<'_> {
     }
 
     pub(crate) fn end(&self) -> Time {
-        Time::ZERO + self.report.simulated
+        Time::ZERO + self.assessment.simulated
     }
 
     fn lost_since(&self, start: Time) -> u64 {
@@ -195,7 +195,7 @@ impl Finished<'_> {
     /// is all the time after the warm-up.
     fn periods_of_own_faults(&self) -> (Window, Window) {
         let (start, end) = (self.drawn.schedule.start.min(self.end()), self.end());
-        let begun = self.report.faults.iter().filter(|fault| fault.from_ns.is_some());
+        let begun = self.assessment.faults.iter().filter(|fault| fault.from_ns.is_some());
         let first = begun.clone().filter_map(|fault| fault.from_ns).min().map(Time::from_nanos);
         let last = begun.map(|fault| fault.to_ns.map_or(end, Time::from_nanos)).max();
 
@@ -208,7 +208,7 @@ impl Finished<'_> {
     /// Number of faults that may each need a failover.
     fn failovers(&self) -> usize {
         match self.drawn.modes[..] {
-            _ if self.drawn.is_as_written() => self.report.faults.len(),
+            _ if self.drawn.is_as_written() => self.assessment.faults.len(),
             [mode] if mode.pattern == Pattern::InTurn => self.drawn.drawn_faults().len(),
             _ => self.drawn.modes.len(),
         }
@@ -216,7 +216,7 @@ impl Finished<'_> {
 
     /// One election more than the faults need is common: a rival deposes a leader that has only just won.
     fn repeats_elections(&self, period: Window) -> bool {
-        let mut leaderships = self.report.leaderships.clone();
+        let mut leaderships = self.assessment.leaderships.clone();
         leaderships.dedup_by_key(|leadership| leadership.term);
         let elections =
             leaderships.iter().filter(|leadership| (period.from..period.to).contains(&leadership.from));
@@ -240,7 +240,7 @@ impl Finished<'_> {
     }
 
     pub(crate) fn leaderless(&self, period: Window) -> Figures {
-        let times = self.report.elections.iter().map(|election| {
+        let times = self.assessment.elections.iter().map(|election| {
             (election.from + election.vacant).min(period.to).since(election.from.max(period.from)).nanos()
         });
         let downtime: u64 = times.clone().sum();

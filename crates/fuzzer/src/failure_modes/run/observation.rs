@@ -79,15 +79,15 @@ impl Observation {
 }
 
 impl RunResult {
-    pub(crate) fn new(drawn: &DrawnRun, report: &Assessment) -> Self {
-        let judged = drawn.demands.iter().zip(&report.expectations);
+    pub(crate) fn new(drawn: &DrawnRun, assessment: &Assessment) -> Self {
+        let judged = drawn.demands.iter().zip(&assessment.expectations);
         let missed = judged.filter(|(_, expected)| expected.verdict == Judgement::Failed);
         let mut missed: Vec<Demand> = missed.map(|(demand, _)| demand.clone()).collect();
 
         // Several expectations may stand for one demand.
         missed.sort_unstable();
         missed.dedup();
-        Self { verdict: report.verdict, reason: report.reason(), missed }
+        Self { verdict: assessment.verdict, reason: assessment.reason(), missed }
     }
 
     /// Whether it missed its goal only before the end of the warm-up.

@@ -22,7 +22,7 @@ use crate::explain::run_cost::weighted_events;
 pub struct SeedRun {
     pub seed: u64,
     pub plan: Plan,
-    pub report: Assessment,
+    pub assessment: Assessment,
     pub observation: Observation,
 }
 
@@ -34,17 +34,17 @@ impl SeedRun {
 
     pub(crate) fn new(testbed: &Testbed, request: RunRequest) -> Self {
         let (RunRequest { seed, is_thin, is_as_written }, drawn) = (request, testbed.draw_requested(request));
-        let (report, mut observation) = observe(testbed, &drawn);
+        let (assessment, mut observation) = observe(testbed, &drawn);
         observation.is_thin = is_thin;
 
         if is_as_written {
-            return Self { seed, plan: drawn.plan, report, observation };
+            return Self { seed, plan: drawn.plan, assessment, observation };
         }
 
         // Only the same run without its faults shows whether these are to blame.
         if !is_thin && observation.failed() && observation.row != RowId::NoFault {
             let calm = testbed.draw_calm(&drawn);
-            let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + report.simulated);
+            let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + assessment.simulated);
             let (rerun, _) = calm.run_until_decided(earliest);
             observation.rerun = Some(RunResult::new(&calm, &rerun));
         }
@@ -53,39 +53,40 @@ impl SeedRun {
         if let Some(impact) = observation.impact.as_mut().filter(|_| is_first_stage && !is_thin) {
             impact.sequential_rate = drawn.sequential_rate();
         }
-        Self { seed, plan: drawn.plan, report, observation }
+        Self { seed, plan: drawn.plan, assessment, observation }
     }
 }
 
 fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Assessment, Observation) {
-    let (mut report, run) = drawn.run_until_decided(drawn.earliest_end());
-    let end = Time::ZERO + report.simulated;
+    let (mut assessment, run) = drawn.run_until_decided(drawn.earliest_end());
+    let end = Time::ZERO + assessment.simulated;
     if repeat::is_repeated(drawn.plan.seed, drawn.plan.seed) {
         let until = run.until;
-        report = repeat::repeat(report, (true, false), &|| Run::new(&drawn.plan).until(until));
+        assessment = repeat::repeat(assessment, (true, false), &|| Run::new(&drawn.plan).until(until));
     }
 
     let metrics = run.judges.metrics();
     let slowest = || metrics.catch_ups(end).iter().map(CatchUp::length).max().unwrap_or_default();
     let time_to_catch_up = drawn.demands.contains(&Demand::CatchUp).then(slowest);
-    let finished = Finished { drawn, report: &report, account: metrics.account(end), time_to_catch_up };
+    let finished =
+        Finished { drawn, assessment: &assessment, account: metrics.account(end), time_to_catch_up };
     let observation = observation(testbed, &finished);
-    (report, observation)
+    (assessment, observation)
 }
 
 fn observation(testbed: &Testbed, run: &Finished<'_>) -> Observation {
-    let Finished { drawn, report, .. } = *run;
+    let Finished { drawn, assessment, .. } = *run;
     let begun = drawn.modes.iter().enumerate().filter(|(index, _)| run.start_of(*index).is_some());
     let modes: Vec<RowId> = begun.map(|(_, mode)| RowId::Single(mode)).collect();
     let lacks_fault = modes.len() < drawn.modes.len();
 
     // A run can't vouch for a fault that it never met, or for a part of the user's file that it did not test.
-    let mut result = RunResult::new(drawn, report);
+    let mut result = RunResult::new(drawn, assessment);
     if lacks_fault && result.verdict == RunVerdict::Pass {
         (result.verdict, result.reason) = (RunVerdict::Vacuous, Some("its fault never began".into()));
     }
     if let Some(untested) =
-        report.untested.first().filter(|_| drawn.is_as_written() && result.verdict == RunVerdict::Pass)
+        assessment.untested.first().filter(|_| drawn.is_as_written() && result.verdict == RunVerdict::Pass)
     {
         (result.verdict, result.reason) = (RunVerdict::Vacuous, Some(untested.why.clone()));
     }
@@ -102,11 +103,11 @@ fn observation(testbed: &Testbed, run: &Finished<'_>) -> Observation {
         of_all_clients: RunFigures::new(run, &result, &impact, start, is_short),
         result,
         rerun: None,
-        stale_reads: StaleReads::of_run(report),
+        stale_reads: StaleReads::of_run(assessment),
         is_short: is_short || lacks_fault,
         is_assumed: drawn.is_assumed,
         is_thin: false,
-        cost: weighted_events(&drawn.plan, report),
+        cost: weighted_events(&drawn.plan, assessment),
         impact: Some(impact),
         measurements: run.measurements(),
     }

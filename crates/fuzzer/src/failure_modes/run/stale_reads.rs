@@ -14,8 +14,8 @@ pub struct StaleReads {
 
 impl StaleReads {
     /// None if the run's reads had to be current.
-    pub(crate) fn of_run(report: &Assessment) -> Option<Self> {
-        let waiver = report.waivers.iter().find(|waiver| waiver.what == Waived::Reads)?;
-        Some(Self { seen: report.waived().next().is_some(), why: waiver.why.into() })
+    pub(crate) fn of_run(assessment: &Assessment) -> Option<Self> {
+        let waiver = assessment.waivers.iter().find(|waiver| waiver.what == Waived::Reads)?;
+        Some(Self { seen: assessment.waived().next().is_some(), why: waiver.why.into() })
     }
 }

@@ -61,7 +61,7 @@ impl Table {
 
     /// Adds a run that was just made.
     pub fn add(&mut self, run: SeedRun) {
-        self.add_observed(run.seed, run.report.digest.value(), run.observation);
+        self.add_observed(run.seed, run.assessment.digest.value(), run.observation);
     }
 
     /// Adds a run of which only this much is left, as in a results file.
