@@ -12,6 +12,28 @@ fn a_torn_last_line_names_no_wrong_term() {
 }
 
 #[test]
+fn utf_16_without_its_mark_is_refused_with_that_reason() {
+    let log = &files(&killed(), "B", Line::zap)[0].1;
+    for unit in [u16::to_le_bytes, u16::to_be_bytes] {
+        let bytes = Vec::from_iter(log.encode_utf16().flat_map(unit));
+        let error = Logs::default().read("log", &bytes[..]).unwrap_err();
+        assert!(error.problem.contains("without a byte order mark"), "{error}");
+    }
+}
+
+#[test]
+fn only_days_of_the_calendar_are_dates() {
+    let time = |text: &str| Stamp::parse(text).map(|(stamp, _)| stamp.time);
+    assert_eq!(time("2026-02-30 10:00:00"), None);
+
+    // A log that names no year may be of a leap year.
+    let leap_day = time("Feb 29 10:00:00").unwrap();
+    assert_eq!(leap_day.day(), "Feb 29");
+    assert_eq!(leap_day.in_year_near(time("2024-01-01 00:00:00").unwrap()).day(), "2024-02-29");
+    assert_eq!(leap_day.in_year_near(time("2026-01-01 00:00:00").unwrap()).day(), "2026-03-01");
+}
+
+#[test]
 fn a_long_line_is_passed_over_and_an_endless_one_refused() {
     let log = "x".repeat(1 << 20) + "\n" + &files(&killed(), "B", Line::zap)[0].1;
     assert_eq!(only(&[("log".into(), log)]).outages[0].why.evidence[0].line, 4);
