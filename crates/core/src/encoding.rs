@@ -1,7 +1,7 @@
 //! Turns the bytes of a user's file into UTF-8. Every reader of such a file begins here.
 
 use encoding_rs_io::DecodeReaderBytesBuilder;
-use std::io::{self, Cursor, ErrorKind, Read};
+use std::io::{self, BufReader, Cursor, ErrorKind, Read};
 
 /// Reads a text as UTF-8, without its byte order mark. Only that mark makes a text UTF-16.
 ///
@@ -11,7 +11,9 @@ use std::io::{self, Cursor, ErrorKind, Read};
 /// If the first bytes can't be read, or have zeros between their letters. Lenient readers would find nothing
 /// in such a text, and not say why.
 pub fn decoded(bytes: impl Read) -> io::Result<impl Read> {
-    let mut text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(bytes);
+    // The decoder needs a buffer: in reads of a few bytes it loses the end of a text that is cut short.
+    let decoder = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(bytes);
+    let mut text = BufReader::new(decoder);
 
     let mut head = Vec::new();
     text.by_ref().take(4).read_to_end(&mut head)?;

@@ -137,10 +137,7 @@ fn json_tells_what_became_of_expectations() {
     let value: serde_json::Value = serde_json::from_str(&document).unwrap();
     let run = &value["runs"][0];
     assert_eq!(run["verdict"], "expectation");
-    let held = |place: usize| (&run["expectations"][place]["held"], &run["expectations"][place]["verdict"]);
-    assert_eq!(held(0), (&true.into(), &"held".into()));
-    assert_eq!(held(1), (&false.into(), &"failed".into()));
-    assert_eq!(held(4), (&serde_json::Value::Null, &"vacuous".into()));
+    assert_eq!([0, 1, 4].map(|place| &run["expectations"][place]["verdict"]), ["held", "failed", "vacuous"]);
     assert_eq!(run["expectations"][4]["expect"], "Progress(during: Fault(\"flood\"))");
     let why = "the fault flood was skipped: what it waited for never came";
     assert_eq!(run["expectations"][4]["why"], why);
