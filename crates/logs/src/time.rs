@@ -1,12 +1,12 @@
 //! Times and durations, as logs write them and as reports show them.
 
 use jiff::Timestamp;
-use jiff::civil::{Date, DateTime, date};
+use jiff::civil::{Date, DateTime};
 use jiff::fmt::rfc2822::DateTimeParser;
 use jiff::tz::Offset;
 use serde::{Serialize, Serializer};
 use std::fmt;
-use std::ops::{Add, Div, Mul, Sub};
+use std::ops::{Add, Div, Mul, Range, Sub};
 
 /// A moment, in microseconds since 1970 in UTC.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,6 +23,9 @@ pub(crate) const DAY: Span = Span(1_440 * MINUTE.0);
 
 /// The year of times that have none. It is a leap year, and older than Raft.
 const NO_YEAR: i16 = 2000;
+
+/// The years 1999 to 2009, which zones and new years can move such a time into.
+const AROUND_NO_YEAR: Range<Time> = Time(10_592 * DAY.0)..Time(14_610 * DAY.0);
 
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -89,7 +92,7 @@ impl Time {
     }
 
     pub(crate) fn has_year(self) -> bool {
-        !(Self::start_of(date(NO_YEAR - 1, 1, 1))..Self::start_of(date(NO_YEAR + 10, 1, 1))).contains(&self)
+        !AROUND_NO_YEAR.contains(&self)
     }
 
     /// The same day and time in the year that brings it nearest to `other`.
@@ -104,7 +107,7 @@ impl Time {
     }
 
     fn start_of(day: Date) -> Self {
-        Self(day.duration_since(date(1970, 1, 1)).as_secs() * SECOND.0)
+        Offset::UTC.to_timestamp(day.into()).map_or(Self::LAST, |start| Self(start.as_microsecond()))
     }
 
     /// The date and the time of day in UTC. Times beyond the calendar get its last moment.
