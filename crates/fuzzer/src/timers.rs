@@ -1,8 +1,8 @@
 //! Estimates the election timeouts of the software under test, and makes faults long enough for them.
 //!
-//! Many implementations ignore the timers that a run draws. `hunt/timeout_probe` measures their timeouts under
-//! two [settings](SETTINGS). Those under other settings are estimated along the line through the two, which
-//! is right for timeouts that are fixed, or a multiple of the drawn ones, or both together.
+//! Many implementations ignore the timers that a run draws. `hunt/timeout_probe` measures their timeouts
+//! under two [settings](SETTINGS). Those under other settings are estimated along the line through the two,
+//! which is right for timeouts that are fixed, or a multiple of the drawn ones, or both together.
 
 use crate::common_values::LONGEST;
 use squall_core::plan::{Action, Between, ClientRanges, Profile, StartRanges};
