@@ -142,7 +142,7 @@ mod tests {
     #[test]
     fn every_line_of_a_head_is_a_comment() {
         let (plan, _) = scenario::read(squall_scenarios::script("local-read")).expect("a scenario");
-        let found = crate::runner::find(&plan);
+        let found = crate::run::findings::find(&plan);
         let failed = (&found.assessment, found.evidence.as_ref());
         let signature = Signature::Safety(Property::Linearizability);
         let head =
