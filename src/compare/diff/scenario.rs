@@ -291,7 +291,7 @@ fn change(metric: Metric, [old, new]: &[Trials; 2], tolerated: f64, scenarios: u
 fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
     let names: SortedSet<&String> = pairs.iter().flat_map(|(_, old, _)| old.counters.keys()).collect();
 
-    // The counters share their error with the metrics of repeats and of recovery, as far as the runs have them.
+    // The counters share their error with the metrics of repeats and of recovery, if the runs have them.
     let is_known = |metric: &&Metric| pairs.iter().any(|(_, old, _)| (metric.value)(&old.trial).is_some());
     let tests =
         names.iter().count() + [REPEATED_REQUESTS, RECOVERY, NOT_RECOVERED].iter().filter(is_known).count();

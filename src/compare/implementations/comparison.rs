@@ -196,8 +196,8 @@ impl OfRuns {
 }
 
 impl Against {
-    /// How `runs` differ from `first` in a metric, in view of the other [`FIGURES`]. None if no seed has it in
-    /// both.
+    /// How `runs` differ from `first` in a metric, in view of the other [`FIGURES`]. None if no seed has it
+    /// in both.
     fn new(metric: Metric, runs: &Trials, first: &Trials) -> Option<Self> {
         let pairs_of = |other: Metric| match FIGURES.iter().any(|(figure, _)| *figure == other) {
             true => runs.pairs(first, other),

@@ -82,8 +82,10 @@ pub(crate) fn quiet_time(plan: &Plan) -> Duration {
     plan.duration.min(LONGEST_QUIET)
 }
 
-/// The nanoseconds from the crash to the next leader in a [`crash`] trial; `None` if no leader came. Timers that
-/// are too short elect quickly but depose as quickly, so only a leader counts that all nodes then heard from.
+/// The nanoseconds from the crash to the next leader in a [`crash`] trial; `None` if no leader came.
+///
+/// Timers that are too short elect quickly, but depose their leaders as quickly. So a leader counts only if
+/// all nodes then heard from it.
 pub(crate) fn failover_time(trial: &Trial) -> Option<u64> {
     trial.watched_election.as_ref()?.established.map(Duration::nanos)
 }
