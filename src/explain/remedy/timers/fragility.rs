@@ -203,12 +203,8 @@ fn with_writes_and_no_slow_flushes(plan: &Plan) -> Plan {
     let writer = template.clients.expect("that scenario has a client");
     let arrival = Arrival::OpenLoop { mean: between_writes(&plan) };
     let mut writer = Clients { arrival, timeout, ..writer };
-    if let Some(Clients {
-        deletes, deadline, leave_busy, discover_members, only_requests, requests, ..
-    }) = plan.clients
-    {
-        writer =
-            Clients { deletes, deadline, leave_busy, discover_members, only_requests, requests, ..writer };
+    if let Some(Clients { deletes, deadline, leave_busy, discover_members, .. }) = plan.clients {
+        writer = Clients { deletes, deadline, leave_busy, discover_members, ..writer };
     }
     plan.clients = Some(writer);
 
@@ -238,6 +234,16 @@ mod tests {
     fn the_bands_reach_from_a_quarter_of_the_timeout_to_four_times_it() {
         let beginnings = [0.0, 1.0, 2.0, 3.0, 4.0].map(|position| sharp().seconds_at(position));
         assert_eq!(beginnings, [0.25, 0.5, 1.0, 2.0, 4.0]);
+    }
+
+    #[test]
+    fn the_writer_of_a_trial_writes_although_the_clients_of_the_scenario_follow_a_script() {
+        let text = r#"(format: 1, name: "x", duration: "2s", cluster: (voters: 3),
+            clients: (count: 1, arrival: Scripted, requests: [(at: "1s", node: 1, do: Get)]))"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
+
+        let trial = with_writes_and_no_slow_flushes(&plan);
+        assert!(squall_fuzzer::runner::Run::new(&trial).judge().assess().service.done > 1);
     }
 
     /// Many trials of a search are like this one, so a wait after the pause would slow down all advice.
