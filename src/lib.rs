@@ -100,8 +100,9 @@
 //! | connect your own Raft | [`replica`], [`ids`], [`time`], [`rng`] |
 //! | test it, or compare it with ours | [`testing`], [`cli`], [`raft`] |
 //!
-//! Structs may get fields and enums variants in any release, so use `..` and `_` in patterns. Some fields hold
-//! details whose types have no name here, which you can read all the same. The crates `squall-*` are internal.
+//! Structs may get fields and enums variants in any release, so use `..` and `_` in patterns. Some fields
+//! hold details whose types have no name here, which you can read all the same. The crates `squall-*` are
+//! internal.
 
 // The program. ARCHITECTURE.md has the map.
 #[cfg(feature = "program")]

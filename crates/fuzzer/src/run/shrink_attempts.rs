@@ -152,7 +152,7 @@ fn likeness(
     judges: &Judges,
     expectation: Expectation,
 ) -> Option<Likeness> {
-    Some(Likeness::new(plan, assessment, expectation, judges.shortfall(assessment)?))
+    Some(Likeness::new(plan, assessment, expectation, assessment.shortfall(judges)?))
 }
 
 /// Further runs of a plan that fails an expectation.

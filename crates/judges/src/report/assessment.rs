@@ -5,7 +5,7 @@ use super::ending::{Ending, Livelock};
 use super::judges::Judges;
 use super::verdict::{self, Outcome, RunVerdict, failures, gravest};
 use crate::blame;
-use crate::expect::expectations::{Excuse, Expected, Judgement};
+use crate::expect::expectations::{Excuse, Expected, Judgement, Shortfall};
 use crate::expect::untested::{Tested, Untested};
 use crate::expect::vacuity;
 use crate::expect::waivers::{self, Waived, Waiver};
@@ -210,6 +210,30 @@ impl Assessment {
     /// The waiver of this check's rule; none if there is none, or the rule was violated before it applied.
     pub fn waiver(&self, check: &Check) -> Option<&Waiver> {
         verdict::waiver(check, &self.waivers)
+    }
+
+    /// When the first failed expectation failed, and by how much. The judges are those of this run.
+    pub fn shortfall(&self, judges: &Judges) -> Option<Shortfall> {
+        let first =
+            self.measured(judges).into_iter().find(|expected| expected.verdict == Judgement::Failed)?;
+        first.measured.shortfall
+    }
+
+    /// The results of the expectations, with the figures behind them.
+    pub(super) fn measured(&self, judges: &Judges) -> Vec<Expected> {
+        let has_figures = |expected: &Expected| {
+            expected.verdict == Judgement::Failed
+                || matches!(expected.expectation, Expectation::Lag { .. } | Expectation::Downtime { .. })
+        };
+
+        let mut results = self.expectations.clone();
+        if let Some(expectations) = &judges.expectations
+            && !self.cut
+            && results.iter().any(has_figures)
+        {
+            expectations.measure(&mut results, self.end(), judges.view(), judges.metrics(), &self.checks);
+        }
+        results
     }
 }
 

@@ -1,10 +1,9 @@
 //! Checkers and metrics as one observer.
 
-use super::assessment::Assessment;
 use super::data_safety;
 use super::lost_writes::WriteAudit;
 use crate::contracts::Contracts;
-use crate::expect::expectations::{Expectations, Expected, Judgement, Shortfall};
+use crate::expect::expectations::{Expectations, Expected, Judgement};
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
@@ -31,7 +30,7 @@ pub struct Judges {
     audit: Option<Box<WriteAudit>>,
     metrics: Metrics,
     /// None if nothing is expected: then they cost nothing.
-    expectations: Option<Box<Expectations>>,
+    pub(super) expectations: Option<Box<Expectations>>,
     /// Whether the plan expects or may waive a violation. If so, the rest of the run counts too.
     excuses_violations: bool,
     stops_at_violation: bool,
@@ -200,29 +199,6 @@ impl Judges {
             _ => it.verdict != Judgement::Failed,
         };
         !self.accuse() && self.expected(now, &[]).iter().all(is_met)
-    }
-
-    /// When the first failed expectation of this run failed, and by how much.
-    pub fn shortfall(&self, run: &Assessment) -> Option<Shortfall> {
-        let first = self.measured(run).into_iter().find(|expected| expected.verdict == Judgement::Failed)?;
-        first.measured.shortfall
-    }
-
-    /// The results of this run's expectations, with the figures behind them.
-    pub(super) fn measured(&self, run: &Assessment) -> Vec<Expected> {
-        let has_figures = |expected: &Expected| {
-            expected.verdict == Judgement::Failed
-                || matches!(expected.expectation, Expectation::Lag { .. } | Expectation::Downtime { .. })
-        };
-
-        let mut results = run.expectations.clone();
-        if let Some(expectations) = &self.expectations
-            && !run.cut
-            && results.iter().any(has_figures)
-        {
-            expectations.measure(&mut results, run.end(), self.view(), &self.metrics, &run.checks);
-        }
-        results
     }
 
     /// The record that showed the first violation of safety, if there was one.

@@ -403,7 +403,7 @@ impl Report {
             comparable,
             coverage: inquiries.coverage,
             timeline: inquiries.timeline,
-            expectations: judges.measured(&assessed),
+            expectations: assessed.measured(judges),
             verdict: assessed.verdict,
             digest: assessed.digest,
             ending: assessed.ending,
