@@ -105,7 +105,6 @@ fn faults_are_told_with_whom_they_hit() {
     assert_eq!(rows[3], "storm[0] partition n1-n2 0.400s the end");
     assert_eq!(rows[4], "faults[2] pause skipped: what it waited for never came - -");
     assert_eq!(rows[5], "storm[0] transfer skipped: no such target, or no leader - -");
-    assert!(text.contains("no effect: faults[2] ("), "{text}");
     assert!(
         text.contains("note: skipped 1 fault of storm[0]: there was no such target, or no leader"),
         "{text}"

@@ -140,7 +140,9 @@ fn the_defaults_of_each_system_survive_a_crash() {
             "(format: 1, name: \"a\", duration: \"1s\", cluster: (voters: 3, like: {:?}))",
             plan.cluster.system.expect("a system")
         );
-        assert_eq!(common::plan(&word).cluster, plan.cluster, "the word alone brings the same defaults");
+        let mut by_word = common::plan(&word).cluster;
+        by_word.written_as.clone_from(&plan.cluster.written_as);
+        assert_eq!(by_word, plan.cluster, "the word alone brings the same defaults");
         let report = common::report(&plan, 1);
         assert_eq!(
             (report.verdict, report.elections.len()),

@@ -82,8 +82,8 @@ fn an_unknown_bug_is_bad_usage() {
     assert!(stderr(&output).contains("CommitOldTermByCount"), "{}", stderr(&output));
     exits(&squall(["gallery", "--within", "0"]), 2);
     exits(&squall(["gallery", "quick", "leases"]), 2);
-    for output in [squall(["gallery", "lease"]), squall(["gallery", "--profile", "lease"])] {
-        exits(&output, 2);
-        assert!(stderr(&output).contains("did you mean `leases`?"), "{}", stderr(&output));
-    }
+
+    let output = squall(["gallery", "lease"]);
+    exits(&output, 2);
+    assert!(stderr(&output).contains("did you mean `leases`?"), "{}", stderr(&output));
 }

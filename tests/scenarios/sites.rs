@@ -29,9 +29,8 @@ fn sites_mean_what_links_groups_and_names_say() {
                names: {{"old": Leader, "east": Nodes([1, 2])}}, {faults}"#
         ),
     );
-    let expected = Ok((plan(&long), Vec::new()));
-    assert_eq!(read(&short), expected);
-    assert_eq!(read(&write(&plan(&short))), expected);
+    assert_eq!(plan(&short).without_sites(), plan(&long));
+    assert_eq!(read(&write(&plan(&short))), Ok((plan(&short), Vec::new())));
 }
 
 #[test]

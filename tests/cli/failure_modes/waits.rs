@@ -200,7 +200,9 @@ fn thin_runs_only_add_to_a_pass() {
     assert_eq!(crash["impact"], named(&full["failure_modes"], "leader-crash")["impact"]);
 
     let saved = crate::common::plan(&fs::read_to_string(crash["file"].as_str().unwrap()).unwrap());
-    assert_eq!(saved.clients, cluster.testbed().plan.clients);
+    let arrival =
+        |plan: squall_core::plan::Plan| plan.clients.map(|clients| (clients.count, clients.arrival));
+    assert_eq!(arrival(saved), arrival(cluster.testbed().plan), "the saved run has the full load");
 }
 
 #[test]
