@@ -263,6 +263,31 @@ fn what_starts_many_machines_says_which_share_is_whose() {
 }
 
 #[test]
+fn a_job_array_that_repeats_some_tasks_of_another_is_refused() {
+    let [used, new] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+    exits(&shard("1/100", used.path(), &["quick", "--seeds", "0..1"]), 0);
+
+    for (folder, [id, least, greatest, count], why) in [
+        (&new, ["18", "18", "18", "1"], "task 18 is alone"),
+        (&new, ["3", "3", "7", "2"], "without gaps"),
+        (&used, ["18", "17", "18", "2"], "has results of 100 shards"),
+    ] {
+        let variables = [("ID", id), ("MIN", least), ("MAX", greatest), ("COUNT", count)];
+        let output = Command::new(env!("CARGO_BIN_EXE_squall"))
+            .args(["fuzz", "quick", "--seeds", "0..1", "--shard", "slurm", "--out", text(folder.path())])
+            .envs(variables.map(|(name, value)| (format!("SLURM_ARRAY_TASK_{name}"), value)))
+            .output()
+            .expect("the program runs");
+        exits(&output, 2);
+        assert!(
+            stderr(&output).contains(why) && stderr(&output).contains("--shard I/N"),
+            "{}",
+            stderr(&output)
+        );
+    }
+}
+
+#[test]
 fn a_shard_without_seeds_warns_and_still_merges() {
     let folder = tempfile::tempdir().expect("a folder");
     let empty = shard("2/2", folder.path(), &["quick", "--seeds", "0..1"]);

@@ -284,8 +284,8 @@ impl Arguments {
         let range = moved(self.commit.unwrap_or(0)).ok_or_else(|| {
             Failure::bad_input("`--commit` counts these seeds beyond 2^64; write smaller ones")
         })?;
-        let shard =
-            scheduler::shard(self.shard, self.shards, scheduler::variable).map_err(Failure::bad_input)?;
+        let shard = scheduler::shard(self.shard, self.shards, &self.out, scheduler::variable)
+            .map_err(Failure::bad_input)?;
         let shard =
             shard.unwrap_or(Shard::WHOLE).for_strategy(self.strategy()).in_series_of(self.series(&range));
         Ok(Seeds { range, shard })

@@ -2,6 +2,7 @@
 
 use super::Shard;
 use std::num::NonZeroU64;
+use std::path::Path;
 
 /// The value of `--shard`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,18 +25,20 @@ pub(crate) fn share(text: &str) -> Result<Share, String> {
 }
 
 /// The shard that these options and environment variables name; none without `--shard` and `--shards`.
+/// Its results go to `folder`.
 ///
 /// # Errors
-/// If a variable is missing or wrong.
+/// If a variable is missing or wrong, or a job array repeats only some tasks of another.
 pub(crate) fn shard(
     share: Option<Share>,
     shards: Option<NonZeroU64>,
+    folder: &Path,
     variable: impl Fn(&str) -> Option<String>,
 ) -> Result<Option<Shard>, String> {
     match (share, shards) {
         (None, None) => Ok(None),
         (Some(Share::Of(shard)), _) => Ok(Some(shard)),
-        (Some(Share::Slurm), _) => of_slurm(&variable).map(Some),
+        (Some(Share::Slurm), _) => of_slurm(folder, &variable).map(Some),
         (None, Some(shards)) => of_kubernetes(shards, &variable).map(Some),
     }
 }
@@ -44,16 +47,38 @@ pub(crate) fn shard(
 type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// The shard of this task in a Slurm job array, whose tasks may be numbered from anywhere.
-fn of_slurm(variable: Environment<'_>) -> Result<Shard, String> {
+///
+/// Slurm's variables describe only the array that was just submitted. After `sbatch --array=17-18` they don't
+/// show that these were once two tasks of a hundred, but the results in the folder do.
+fn of_slurm(folder: &Path, variable: Environment<'_>) -> Result<Shard, String> {
     let id = number(variable, "SLURM_ARRAY_TASK_ID", "--shard slurm")?;
     let least = number(variable, "SLURM_ARRAY_TASK_MIN", "--shard slurm")?;
     let count = number(variable, "SLURM_ARRAY_TASK_COUNT", "--shard slurm")?;
-
     let place = id.checked_sub(least).and_then(|place| place.checked_add(1));
     let place = place.ok_or_else(|| format!("task {id} of the job array comes before the first, {least}"))?;
-    Shard::new(place, count).map_err(|why| {
-        format!("{why}; the tasks of the job array must be numbered without gaps, such as 0-9")
-    })
+
+    let greatest = number(variable, "SLURM_ARRAY_TASK_MAX", "--shard slurm").unwrap_or(id);
+    let earlier = shards_in(folder);
+    let why = if greatest.saturating_sub(least) >= count {
+        "the tasks of the job array must be numbered without gaps, such as 0-9".into()
+    } else if let Some(other) = earlier.iter().max().filter(|_| !earlier.contains(&count)) {
+        format!("{} has results of {other} shards, but the job array has {count}", folder.display())
+    } else if count == 1 {
+        format!("task {id} is alone in its job array, so it would run all seeds")
+    } else {
+        return Shard::new(place, count);
+    };
+    Err(format!(
+        "{why}\nhelp: to repeat tasks, submit the whole array again, or write `--shard I/N`.\n      \
+         For a new campaign, name another folder with `--out DIR`"
+    ))
+}
+
+/// The N of each file `results-I-of-N.jsonl` in a folder.
+fn shards_in(folder: &Path) -> Vec<u64> {
+    let names = folder.read_dir().into_iter().flatten().flatten().map(|file| file.file_name());
+    let shards = |name: &str| name.strip_suffix(".jsonl")?.rsplit_once("-of-")?.1.parse().ok();
+    names.filter_map(|name| shards(name.to_str()?)).collect()
 }
 
 /// The shard of this pod in an Indexed Job of Kubernetes, whose pods are numbered from 0.
@@ -86,7 +111,7 @@ mod tests {
     ) -> Result<Option<Shard>, String> {
         let share = (!option.is_empty()).then(|| share(option)).transpose()?;
         let shards = shards.and_then(NonZeroU64::new);
-        shard(share, shards, |name| {
+        shard(share, shards, Path::new("no-such-folder"), |name| {
             variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned())
         })
     }
