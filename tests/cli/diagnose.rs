@@ -102,7 +102,8 @@ fn a_file_in_a_folder_that_is_no_log_does_not_stop_the_others() {
 /// The report on a log of etcd's member 3, on one line. An entry is a second, a message and fields.
 fn report_on(entries: &[(u32, &str, &str)]) -> String {
     let line = |(second, message, fields): &(u32, &str, &str)| {
-        let level = if message.starts_with("receiv") { "info" } else { "warn" };
+        let level =
+            if message.starts_with("receiv") || message.starts_with("raft") { "info" } else { "warn" };
         format!(
             r#"{{"level":"{level}","ts":"2026-05-04T10:00:{second:02}.000Z","caller":"rafthttp/http.go:1","msg":"{message}","local-member-id":"aaaa000000000003",{fields}}}"#
         ) + "\n"
@@ -129,6 +130,49 @@ fn a_member_that_receives_a_snapshot_has_a_leader() {
         assert_eq!(report.contains("was receiving a snapshot from its leader"), is_receiving, "{report}");
         assert_eq!(report.contains("it was cut off"), !is_receiving, "{report}");
     }
+}
+
+#[test]
+fn requests_that_fail_during_a_download_waited_for_the_snapshot() {
+    let sender = r#""remote-snapshot-sender-id":"aaaa000000000001""#;
+    let follows = "raft.node: aaaa000000000003 elected leader aaaa000000000001 at term 9";
+    for count in [1, 5] {
+        let mut entries =
+            vec![(0, follows, r#""logger":"raft""#), (1, "receiving database snapshot", sender)];
+        let failure = "timed out waiting for read index response (local node might have slow network)";
+        entries.extend((1..=count).map(|number| (1 + 7 * number, failure, r#""timeout":"7s""#)));
+        entries.push((40, "received and saved database snapshot", sender));
+
+        let report = report_on(&entries);
+        assert!(
+            report.contains("A member waited for a snapshot") && !report.contains("No cause"),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_member_that_systemd_ends_at_its_start_timeout_is_down() {
+    let report = |ending: &str| {
+        let line = |second: u32, message: &str| {
+            let entry =
+                format!(r#""ts":"2026-03-03T09:00:{second:02}.000Z","caller":"etcdserver/server.go:1""#);
+            format!(
+                "Mar 03 09:00:{second:02} db2 etcd[811]: {{\"level\":\"warn\",{entry},\"msg\":\"{message}\"}}\n"
+            )
+        };
+        let follows = line(0, "raft.node: aaaa000000000003 elected leader aaaa000000000001 at term 9");
+        let failures = [7, 14, 21, 28]
+            .map(|second| line(second, "failed to publish local member to cluster through raft"));
+        let (_folder, file) = written(follows + &failures.concat() + ending);
+        Vec::from_iter(stdout(&squall(["diagnose", &file])).split_whitespace()).join(" ")
+    };
+
+    let ended =
+        report("Mar 03 09:00:30 db2 systemd[1]: etcd.service: start operation timed out. Terminating.\n");
+    assert!(ended.contains("at its start timeout") && ended.contains("TimeoutStartSec"), "{ended}");
+    assert!(ended.contains(" down") && !ended.contains("stuck, with"), "{ended}");
+    assert!(!report("").contains("the problem reported"), "none is reported");
 }
 
 #[test]

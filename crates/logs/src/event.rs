@@ -114,7 +114,7 @@ pub(crate) enum Fact {
     Written,
     /// It began to receive a snapshot from the peer.
     ReceivingSnapshot,
-    /// It has received a snapshot from the peer, which took this time.
+    /// It has received a snapshot from the peer, which took this time. Older releases log none.
     ReceivedSnapshot(Span),
     /// It measured that the peer's clock differs by this time.
     Drift(Span),
@@ -210,6 +210,12 @@ impl Event {
 
     pub(crate) const fn is_same_line(&self, other: &Self) -> bool {
         self.stream == other.stream && self.line == other.line
+    }
+
+    /// Whether systemd ends the process here, because it did not get ready in time. The line begins with
+    /// the phase, such as `start` or `start-post`.
+    pub(crate) fn is_start_timeout(&self) -> bool {
+        self.fact == Fact::Fatal && self.text.contains(" operation timed out")
     }
 
     pub(crate) fn is_by(&self, member: Id) -> bool {

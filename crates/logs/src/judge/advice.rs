@@ -5,6 +5,9 @@ use crate::cause::Cause;
 use crate::diagnosis::System;
 use crate::known::Row;
 
+pub(super) const AFTER_START_TIMEOUT: &str = "Raise `TimeoutStartSec` in its unit, and start it again. A \
+    member gets ready only once it reaches a quorum and has caught up, so check that a majority runs.";
+
 /// What to change.
 #[derive(Clone, Debug)]
 pub(super) struct Advice {

@@ -147,9 +147,12 @@ impl<'a> Cases<'a> {
 
     pub(super) fn add_charge(&mut self, charge: &Charge<'_, '_>) {
         let history = self.history;
-        let case = self.add(&charge.why, charge.goes_on);
+        let waited = requests::explain_by_snapshot(history, charge);
+        let case = self.add(waited.as_ref().unwrap_or(&charge.why), charge.goes_on);
         case.rank = charge.rank;
-        case.advice.clone_from(&charge.advice);
+        if waited.is_none() {
+            case.advice.clone_from(&charge.advice);
+        }
         case.is_complaint = true;
         case.is_resolved = charge.is_resolved(history);
 
@@ -203,6 +206,9 @@ impl<'a> Cases<'a> {
         let case = self.add(&why, spell.is_open);
         case.absent_from = Some(spell.from);
         match spell.state {
+            _ if spell.line.is_start_timeout() => {
+                case.advice = Some(Advice { text: advice::AFTER_START_TIMEOUT.into(), can_lose_data: false });
+            }
             // A removal may well be meant, so any other finding comes first.
             State::Removed => {
                 case.rank = Rank::Inferred;
@@ -405,6 +411,9 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
     };
 
     let verdict = match spell.state {
+        _ if spell.line.is_start_timeout() => {
+            Verdict::shown(Cause::MemberDown, format!("systemd ended {name} at its start timeout"))
+        }
         State::Down if spell.line.fact == Fact::Stopping => {
             Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
         }

@@ -130,7 +130,8 @@ impl<'a> Life<'a> {
         let Some(error) = self.final_error() else { return shutdown };
 
         // A shutdown that was asked for may end with an exit code that a supervisor calls a failure.
-        let may_be_exit_code = error.fact == Fact::Fatal && !self.has_failed_early(error);
+        let may_be_exit_code =
+            error.fact == Fact::Fatal && !error.is_start_timeout() && !self.has_failed_early(error);
         if shutdown.is_some() && may_be_exit_code { shutdown } else { Some(error) }
     }
 

@@ -7,12 +7,13 @@ use super::causes::Verdict;
 use super::downtime::Quorum;
 use super::history::History;
 use super::states::{Source, Spell};
+use super::weighing::Charge;
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
 use crate::event::{Event, Fact, Id};
 use crate::state::State;
 use crate::text::listed;
-use crate::time::{SECOND, Span, Time};
+use crate::time::{MINUTE, SECOND, Span, Time};
 use squall_core::collections::SharedSort;
 
 /// A member is stuck from this many failures on, if they go on for this long.
@@ -27,6 +28,9 @@ const USUAL_WAIT: Span = Span(7 * SECOND.0);
 
 /// How long a write waits for the leader's queue: `enqueueLimit` in Consul and Nomad.
 pub(super) const WAIT_IN_QUEUE: Span = Span(30 * SECOND.0);
+
+/// The beginning of a snapshot's download is sought this long before a failure.
+const LONGEST_DOWNLOAD: Span = Span(10 * MINUTE.0);
 
 /// When the request began, if this line says that one failed.
 pub(super) fn start_of_failed(line: &Event) -> Option<Time> {
@@ -162,6 +166,15 @@ fn are_close(one: &&Event, next: &&Event) -> bool {
 pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>) -> Explanation {
     let of_leader = stuck.iter().find(|spell| Some(spell.member) == leader);
     let spell = of_leader.unwrap_or(&stuck[0]);
+
+    // The first requests may fail before the leader begins to send.
+    let times = [spell.from, spell.from + (spell.until - spell.from) / 2];
+    if let Some((verdict, line)) =
+        times.into_iter().find_map(|time| awaited_snapshot(history, spell.member, time))
+    {
+        return verdict.blaming(history, Some(spell.member), [Some(spell.line), Some(line)]);
+    }
+
     let mut names: Vec<String> = stuck.iter().map(|spell| history.name(spell.member).to_owned()).collect();
     names.sort_shared();
     let what = match leader {
@@ -188,6 +201,38 @@ pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>
         Verdict::unknown(what)
     };
     verdict.blaming(history, Some(spell.member), [Some(spell.line), late_answer.or(timeout)])
+}
+
+/// The explanation for complaints of failed requests, if they began while their member received a snapshot.
+pub(super) fn explain_by_snapshot(history: &History, charge: &Charge<'_, '_>) -> Option<Explanation> {
+    let member = charge.group.own.filter(|_| matches!(charge.why.cause, Cause::Unknown | Cause::Slowness))?;
+    let time = charge.group.quote.time;
+    let failure = history.by(member, time, time).find(|line| start_of_failed(line).is_some())?;
+    let (verdict, line) = awaited_snapshot(history, member, time)?;
+    Some(verdict.blaming(history, Some(member), [Some(failure), Some(line)]))
+}
+
+/// The verdict for a member that was receiving a snapshot at this time, and the line that shows it. Only a
+/// leader sends one. A member of etcd serves nothing until it has applied the snapshot.
+pub(super) fn awaited_snapshot(history: &History, member: Id, time: Time) -> Option<(Verdict, &Event)> {
+    let is_turn = |line: &&Event| {
+        matches!(line.fact, Fact::ReceivingSnapshot | Fact::ReceivedSnapshot(_) | Fact::Started)
+    };
+    let last = history.by(member, time - LONGEST_DOWNLOAD, time).filter(is_turn).last();
+    let begin = last.filter(|line| line.fact == Fact::ReceivingSnapshot);
+
+    // Without its end, the download may have failed.
+    let end = history.by(member, time, Time::LAST).find(is_turn).filter(
+        |line| matches!(line.fact, Fact::ReceivedSnapshot(took) if begin.is_some() || line.time - took <= time),
+    );
+    let line = end.or(begin)?;
+
+    let summary = format!(
+        "{} was receiving a snapshot from its leader {}, and could not serve until it had that",
+        history.name(member),
+        history.name(line.peer?)
+    );
+    Some((Verdict::shown_if(end.is_some(), Cause::Snapshot, summary), line))
 }
 
 /// A line in which a stuck follower of etcd got the leader's answer too late, while no disk was slow. A

@@ -313,7 +313,8 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
             meaning.add(Fact::ReceivingSnapshot, field("remote-snapshot-sender-id"))
         }
         "received and saved database snapshot" => {
-            meaning.add(Fact::ReceivedSnapshot(span("download-took")?), field("remote-snapshot-sender-id"))
+            let took = span("download-took").unwrap_or_default();
+            meaning.add(Fact::ReceivedSnapshot(took), field("remote-snapshot-sender-id"))
         }
         "prober found high clock drift" if !entry.blames_clock_for_delay() => {
             meaning.add(Fact::Drift(span("clock-drift")?), Some(field("remote-peer-id")?))
@@ -351,6 +352,13 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         scan(text, "established a TCP streaming connection with peer * (* reader)")
     {
         meaning.add(Fact::Reached, Some(peer))
+    } else if let Some((verb, details)) = text.split_once(" database snapshot [index:") {
+        let sender = details.split_once("from")?.1.split([':', ' ', ',', ']']).find(|word| is_id(word));
+        match verb.trim_start_matches("successfully ") {
+            "receiving" => meaning.add(Fact::ReceivingSnapshot, sender),
+            "received and saved" => meaning.add(Fact::ReceivedSnapshot(Span(0)), sender),
+            _ => None,
+        }
     } else if text.starts_with("alarm disarmed") {
         meaning.add(Fact::Disarmed, None)
     } else if text.starts_with("publish error: etcdserver: request timed out") {

@@ -254,7 +254,11 @@ pub(super) fn reported<'a>(source: &str, entry: &'a Entry<'_>) -> Option<Meaning
     meaning.is_complaint = true;
     meaning.level = Level::Error;
     meaning.is_error_exit = is_exit && text.contains("code=exited") && !text.contains("status=0");
-    if is_exit || text.contains("Killed process") {
+
+    // systemd logs no exit of a process that ends at its own SIGTERM. By `src/core/service.c` and `unit.c`.
+    let is_start_timeout = text.contains(" operation timed out") && !text.contains("eload");
+    let has_failed = ["Failed with result", "entered failed state"].iter().any(|words| text.contains(words));
+    if is_exit || is_start_timeout || has_failed || text.contains("Killed process") {
         meaning.add(Fact::Fatal, None);
     }
     Some(meaning)

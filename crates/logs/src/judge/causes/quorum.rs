@@ -9,6 +9,7 @@ use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
 use crate::event::{Event, Fact, Id};
 use crate::judge::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
+use crate::judge::requests::awaited_snapshot;
 use crate::text::listed;
 use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
 use squall_core::collections::SortedSet;
@@ -36,9 +37,6 @@ const LONGEST_ROLLOUT: Span = MINUTE;
 
 /// A member may take this long from its start until its election timer runs.
 const LONGEST_START: Span = Span(10 * SECOND.0);
-
-/// The beginning of a snapshot's download is sought this long before a gap.
-const LONGEST_DOWNLOAD: Span = Span(10 * MINUTE.0);
 
 /// A first election that takes more than this many timeouts is not explained by the start alone.
 const FIRST_ELECTION_TIMEOUTS: i64 = 10;
@@ -159,7 +157,9 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
         start: None,
     };
 
-    if let Some((verdict, line)) = member.and_then(|member| awaited_snapshot(gap, member)) {
+    // A member that campaigns has lost its leader, whatever is still arriving.
+    let waiting = gap.timed_out.filter(|sign| sign.fact == Fact::Leaderless).and(member);
+    if let Some((verdict, line)) = waiting.and_then(|member| awaited_snapshot(history, member, gap.noticed)) {
         return answer(verdict, Some(line));
     }
 
@@ -197,35 +197,6 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     };
     let failed = history.near(since, gap.until).find(|event| event.fact.is_failed_connection());
     answer(Verdict::unknown(summary), failed)
-}
-
-/// The verdict for a member that was receiving a snapshot when a gap was noticed, and the line that shows it.
-/// Only a leader sends one. A member of etcd can't publish itself until it has applied the snapshot.
-fn awaited_snapshot<'a>(gap: &Gap<'a>, member: Id) -> Option<(Verdict, &'a Event)> {
-    let history = gap.history;
-
-    // A member that campaigns has lost its leader, whatever is still arriving.
-    gap.timed_out.filter(|sign| sign.fact == Fact::Leaderless)?;
-
-    let covers_gap =
-        |line: &&Event| matches!(line.fact, Fact::ReceivedSnapshot(took) if line.time - took <= gap.noticed);
-    let end = history.by(member, gap.noticed, Time::LAST).find(covers_gap);
-
-    // Without its end, the download may have failed.
-    let earlier = history.by(member, gap.noticed - LONGEST_DOWNLOAD, gap.noticed);
-    let last = earlier
-        .filter(|line| {
-            matches!(line.fact, Fact::ReceivingSnapshot | Fact::ReceivedSnapshot(_) | Fact::Started)
-        })
-        .last();
-    let line = end.or(last.filter(|line| line.fact == Fact::ReceivingSnapshot))?;
-
-    let summary = format!(
-        "{} was receiving a snapshot from its leader {}, and could not serve until it had that",
-        history.name(member),
-        history.name(line.peer?)
-    );
-    Some((Verdict::shown_if(end.is_some(), Cause::Snapshot, summary), line))
 }
 
 /// The names of the peers that a member asked for their votes in a gap, and that gave none.

@@ -46,6 +46,7 @@ impl Quorum<'_, '_> {
 
         // The membership changes by one member at a time. Other steps take their members together.
         let system = self.history.system_of_commands();
+        let has_cause = findings.iter().any(|finding| finding.example.cause != Cause::Unknown);
         let mut steps = Vec::new();
         if self.history.has_successor && has(Action::Start) {
             steps.push(words::UNLESS_REPLACED.to_owned());
@@ -55,6 +56,7 @@ impl Quorum<'_, '_> {
             let names = self.names(&concerned);
             steps.push(match alike[0].0 {
                 Action::Start | Action::Find if self.is_recovering() => words::start_during_recovery(&names),
+                Action::Repair if !has_cause => words::step(Action::Find, &names, system),
                 action => words::step(action, &names, system),
             });
         }
