@@ -59,7 +59,17 @@ pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         files.push((path.display().to_string(), text.to_string()));
     }
     if !arguments.command.is_empty() {
-        files.push((import::COMMAND_LINE.into(), arguments.command.join(" ")));
+        // The shell has removed the quotes. A single argument is a whole command.
+        let quoted = |word: &String| match arguments.command.len() > 1
+            && word.contains([' ', ';', '&', '|', '#', '('])
+        {
+            true => format!("'{}'", word.replace('\'', "")),
+            false => word.clone(),
+        };
+        files.push((
+            import::COMMAND_LINE.into(),
+            Vec::from_iter(arguments.command.iter().map(quoted)).join(" "),
+        ));
     }
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Imported))?;
     let (scenario, warnings) =

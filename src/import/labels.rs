@@ -6,7 +6,7 @@
 use super::members::Part;
 use super::sections::{self, Section};
 use super::settings::{Setting, normalised};
-use super::syntax;
+use super::{selectors, syntax};
 use squall_core::plan::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,6 +53,8 @@ pub(super) struct Statement {
 /// How a statement decides the zone. The later kinds override the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Force {
+    /// A rule that does not select the servers, and so spreads nothing.
+    Idle,
     /// The server states it.
     Own,
     /// A rule that the scheduler may break.
@@ -68,7 +70,7 @@ pub(super) fn statements(system: System, settings: &[&Setting]) -> Vec<Statement
     for section in sections::all(settings) {
         all.extend(allowed_zones(&section));
         all.extend(preset_zones(&section));
-        all.extend(spread(&section));
+        all.extend(spread(system, &section, settings));
         all.extend(even_spread(&section));
     }
     all
@@ -294,7 +296,7 @@ fn even_spread(section: &Section<'_>) -> Vec<Statement> {
 }
 
 /// The rule in a topology spread constraint or a pod's anti-affinity.
-fn spread(section: &Section<'_>) -> Option<Statement> {
+fn spread(system: System, section: &Section<'_>, own: &[&Setting]) -> Option<Statement> {
     let key = section.fields("topology-key").next()?;
     let name = section.head.name.as_str();
     let is_even = section.value("when-unsatisfiable") != Some("ScheduleAnyway")
@@ -302,6 +304,8 @@ fn spread(section: &Section<'_>) -> Option<Statement> {
 
     let force = if name.contains("pod-affinity.") {
         return None;
+    } else if !selectors::selects_servers(system, section, own) {
+        Force::Idle
     } else if name.contains("pod-anti-affinity.required-during") {
         Force::Exclusive
     } else if name.ends_with("topology-spread-constraints") && is_even {

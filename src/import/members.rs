@@ -7,7 +7,7 @@
 
 use super::detect::is_typical;
 use super::labels::{self, Force};
-use super::settings::{Setting, Settings};
+use super::settings::{Setting, Settings, variables};
 use super::syntax::{self, Form, Syntax, TEMPLATE, UNREAD};
 use super::{Mistake, SYSTEMS, clusters, mounts, workloads};
 use squall_core::plan::System;
@@ -388,7 +388,10 @@ pub(super) fn turns_server_on(setting: &Setting) -> bool {
 /// Whether a setting is the name of a server.
 fn is_name(system: System, setting: &Setting) -> bool {
     let local = setting.local.as_str();
+
+    // `--name=$ETCD_NAME` only repeats the name in the variable.
     !setting.entry.value.is_empty()
+        && variables(&setting.entry.value).all(|name| name != "ETCD_NAME")
         && match system {
             System::Etcd => {
                 (["name", "node-name"].contains(&local) && !setting.is_variable())

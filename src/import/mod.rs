@@ -1,13 +1,13 @@
 //! Turns the settings of a real cluster into a scenario.
 //!
-//! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `tools`
-//! what reaches the servers, `members` who they are, and `clusters` which belong together. For each server a
-//! function of `systems` takes what Squall can simulate, with the defaults of its `release`, and
-//! `supervision` names what it can't. `layout` makes nodes and sites of the servers, by their `workloads` and
-//! `labels`. `draft` writes the scenario or adapts a `recipe`, with the `places` and `patterns` for advice in
-//! these files or their `mounts`, and a note on unknown `images`. Behind all of them, `unused` warns of each
-//! setting in the text that they passed over. Only values that were taken and the names of files are ever
-//! printed: configurations hold secrets.
+//! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `reach` and
+//! `tools` what reaches the servers, `members` who they are, and `clusters` which belong together. For each
+//! server a function of `systems` takes what Squall can simulate, with the defaults of its `release`, and
+//! `supervision` names what it can't. `layout` makes nodes and sites of the servers, by their `workloads`,
+//! `labels` and `selectors`. `draft` writes the scenario or adapts a `recipe`, with the `places` and
+//! `patterns` for advice in these files or their `mounts`, and a note on unknown `images`. Behind all of
+//! them, `unused` warns of each setting in the text that they passed over. Only values that were taken and
+//! the names of files are ever printed: configurations hold secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
@@ -22,9 +22,11 @@ mod members;
 mod mounts;
 mod patterns;
 mod places;
+mod reach;
 mod recipe;
 mod release;
 mod sections;
+mod selectors;
 mod settings;
 pub(crate) mod spelling;
 mod supervision;
@@ -80,6 +82,7 @@ pub(crate) fn scenario(
     let mut settings = Settings::read(files)?;
     let system = system.map_or_else(|| detect::system(&mut settings), Ok)?;
 
+    reach::withhold(system, files, &mut settings)?;
     let survey = Survey::new(system, &settings);
     let reading = tools::read(system, &mut settings)?;
     let members = members::members(&mut settings, system)?;
@@ -96,12 +99,13 @@ pub(crate) fn scenario(
         written_as.insert(0, spelling::OWN_IMAGE.into());
     }
     warn_of_other_files(&mut settings, files, system, &members);
+    let unknown = warn_of_unknown_arguments(&mut settings, files);
     let mut servers = Vec::from_iter(members.into_iter().zip(servers));
     let mut layout = Layout::new(system, &servers, &survey, &mut settings);
 
     let unused = Unused::find(system, files, &settings, &servers, Some(&layout));
     unused.warn(&mut settings);
-    unused.doubt_defaults(&mut servers, &mut layout);
+    unused.doubt_defaults(&mut servers, &mut layout, unknown.as_deref());
     written_as.splice(..0, settings.unsimulated.iter().map(|name| spelling::not_simulated(name)));
 
     let lacks_fsync = servers.iter().any(|(_, server)| server.without_fsync.is_some());
@@ -140,17 +144,20 @@ fn warn_of_other_files(
         name if mounts::FLAGS.contains(&name) => {
             setting.entry.form.is_flag() && is_only_file && system != System::Etcd && !has_unread_mount
         }
-        "environment-file" | "env-file" => !is_imported(&setting.entry.value, files),
+        "environment-file" | "env-file" | syntax::SOURCE => !is_imported(&setting.entry.value, files),
         _ => setting.name.contains(".env-from.") && is_only_file,
     };
 
     let written: Vec<_> = files.iter().flat_map(|(file, text)| syntax::written(file, text)).collect();
     let mut variables = BTreeMap::new();
-    for setting in settings.all().filter(|setting| setting.is_variable()) {
+    for setting in settings.with_removed().filter(|setting| setting.is_variable()) {
         variables.entry(setting.entry.key.as_str()).or_insert(setting.entry.value.as_str());
     }
     let warning_of = |setting: &Setting| {
-        let paths = [setting.entry.value.as_str(), assigned_value(&setting.entry.value, &variables)];
+        // The script may name the file by a variable where it writes it.
+        let value = setting.entry.value.as_str();
+        let holders = variables.iter().filter(|(_, own)| **own == value).map(|(name, _)| format!("${name}"));
+        let paths = Vec::from_iter(holders.chain([value.into(), assigned_value(value, &variables).into()]));
         let writes = Vec::from_iter(written.iter().filter(|file| paths.iter().any(|path| file.is_at(path))));
         let warning = if writes.is_empty() {
             "the server may get further settings from the file that is named here. Import that too"
@@ -170,6 +177,34 @@ fn warn_of_other_files(
     if let Some(warning) = first {
         settings.warn(warning);
     }
+}
+
+/// Warns if a server's command has a word such as `$OPTIONS` that no file defines. Returns its place, or else
+/// that of a file of variables that is missing.
+fn warn_of_unknown_arguments(settings: &mut Settings, files: &[(String, String)]) -> Option<String> {
+    let variables = settings.all().filter(|setting| setting.is_variable() || setting.is_in_environment());
+    let variables = variables.filter(|variable| !variable.entry.value.contains('$'));
+    let mut defined = BTreeSet::from_iter(variables.map(|variable| settings::last(&variable.entry.key)));
+    defined.extend(settings.all().filter_map(|flag| flag.entry.holder.as_deref()));
+    let is_unknown = |word: &&Setting| {
+        word.last() == syntax::UNKNOWN_ARGUMENTS
+            && !settings::variables(&word.entry.value).all(|name| defined.contains(name))
+    };
+    let is_missing = |file: &&Setting| {
+        let names_file = ["environment-file", "env-file", syntax::SOURCE].contains(&file.last());
+        names_file && !file.entry.value.is_empty() && !is_imported(&file.entry.value, files)
+    };
+
+    // The missing file has a warning of its own, and may define the word.
+    if let Some(file) = settings.all().find(is_missing) {
+        return Some(file.place());
+    }
+    let place = settings.all().find(is_unknown)?.place();
+    settings.warn(format!(
+        "{place}: the server may get further flags from a variable or a command here, which Squall can't know. \
+         Import the command line of a running server"
+    ));
+    Some(place)
 }
 
 /// The value that a script gives a variable such as `$FILE`, or else the text itself.
@@ -214,6 +249,10 @@ fn warn_of_mounts(
 
 /// Whether one of these files has the name at the end of a path.
 fn is_imported(path: &str, files: &[(String, String)]) -> bool {
-    let file_name = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned();
-    files.iter().any(|(file, _)| file_name(file) == file_name(path))
+    files.iter().any(|(file, _)| is_same_file(file, path))
+}
+
+/// Whether two paths end with the same name.
+fn is_same_file(one: &str, other: &str) -> bool {
+    one.rsplit(['/', '\\']).next() == other.rsplit(['/', '\\']).next()
 }

@@ -122,7 +122,7 @@ fn source_at(volume: &Mount<'_>, target: &str, path: &str) -> Option<(String, Ki
 }
 
 /// The paths of the host and the config maps that a member mounts, each with its path in the container.
-fn volumes<'a>(settings: &[&'a Setting]) -> Vec<(Mount<'a>, &'a str)> {
+pub(super) fn volumes<'a>(settings: &[&'a Setting]) -> Vec<(Mount<'a>, &'a str)> {
     let mut volumes = Vec::new();
     let mut add = |setting: &'a Setting, source: &str, kind: Kind, target: &'a str| {
         // Any other name is a volume of Docker, which holds data.
@@ -151,9 +151,11 @@ fn volumes<'a>(settings: &[&'a Setting]) -> Vec<(Mount<'a>, &'a str)> {
     let by_name: BTreeMap<_, _> = declared.iter().rev().map(|volume| (name(volume), volume)).collect();
     for item in items(settings, "volume-mounts") {
         let volume = by_name.get(&name(item));
-        let map = volume.and_then(|volume| field(volume, "config-map.name"));
-        if let (Some(map), Some(target)) = (map, field(item, "mount-path")) {
-            add(map, &map.entry.value, Kind::ConfigMap, &target.entry.value);
+        for (key, kind) in [("config-map.name", Kind::ConfigMap), ("host-path.path", Kind::Folder)] {
+            let source = volume.and_then(|volume| field(volume, key));
+            if let (Some(source), Some(target)) = (source, field(item, "mount-path")) {
+                add(source, &source.entry.value, kind, &target.entry.value);
+            }
         }
     }
     volumes

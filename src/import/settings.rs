@@ -59,6 +59,10 @@ pub(super) struct Settings {
     /// The parts of all members, and of the member whose values are being taken.
     reserved: BTreeSet<Part>,
     chosen: Vec<Part>,
+    /// The numbers of the settings that were withheld although the server may get them.
+    pub(super) in_doubt: Vec<usize>,
+    /// The variables that some value refers to.
+    referred_to: BTreeSet<String>,
     /// The keys that were asked for, whether or not they are set.
     pub(super) asked: BTreeSet<String>,
     pub(super) warnings: Vec<String>,
@@ -89,6 +93,8 @@ pub(super) struct Setting {
     is_removed: bool,
     /// What the system does if the key is spelt or placed otherwise than it expects.
     pub(super) if_misspelt: Misspelt,
+    /// Whether the system refuses a text in place of a number or a switch.
+    pub(super) is_typed: bool,
     /// Why the system ignores it, if it does.
     pub(super) ignored: Option<&'static str>,
 }
@@ -125,6 +131,23 @@ pub(super) fn normalised(key: &str) -> String {
 /// A key without its sections.
 pub(super) fn last(key: &str) -> &str {
     key.rsplit('.').next().unwrap_or(key)
+}
+
+/// The names after the dollar signs in a text.
+pub(super) fn variables(text: &str) -> impl Iterator<Item = &str> {
+    let ends_name = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    text.split('$')
+        .skip(1)
+        .filter_map(move |rest| rest.trim_start_matches(['{', '(']).split(ends_name).next())
+}
+
+/// A whole number as Go reads it in a flag, YAML or HCL, where a leading zero makes it octal.
+fn integer(text: &str) -> Option<u64> {
+    let digits = text.replace('_', "");
+    match digits.strip_prefix("0x") {
+        Some(digits) => u64::from_str_radix(digits, 16).ok(),
+        None => u64::from_str_radix(&digits, if digits.starts_with('0') { 8 } else { 10 }).ok(),
+    }
 }
 
 /// The line of a flag that may bear on Raft. YAML folds the lines of a long command into one, so the reader
@@ -239,6 +262,18 @@ impl Setting {
         !self.is_variable() && self.entry.value.contains('$')
     }
 
+    /// Whether its value has that of this variable in it.
+    pub(super) fn refers_to(&self, variable: &Self) -> bool {
+        variables(&self.entry.value).any(|name| name == last(&variable.entry.key))
+    }
+
+    /// Whether it is a variable whose name has no system's prefix, such as `ELECTION_TIMEOUT`.
+    fn is_foreign_variable(&self) -> bool {
+        let key = last(&self.entry.key);
+        let has_prefix = self.last().split('-').next().and_then(syntax::system_of).is_some();
+        (self.is_variable() || self.is_in_environment()) && !key.contains(char::is_lowercase) && !has_prefix
+    }
+
     /// Whether a template decides its value.
     fn is_template(&self) -> bool {
         self.entry.value.starts_with("{{") || self.entry.value == syntax::TEMPLATE
@@ -249,7 +284,7 @@ impl Setting {
         self.entry.syntax == Syntax::Shell && self.entry.part > 0 && self.entry.form != Form::Variable
     }
 
-    fn may_bear_on_raft(&self) -> bool {
+    pub(super) fn may_bear_on_raft(&self) -> bool {
         // Keys such as `nodeSelector` contain "elect" by accident.
         let name = self.last();
         RAFT_WORDS.iter().any(|word| name.contains(word)) && !name.contains("select")
@@ -360,6 +395,15 @@ fn entries(file: &str, text: &str) -> Result<(Vec<Entry>, Option<String>), Mista
         let help = "import only the part of the file that configures your servers".into();
         return Err(Mistake { place, message: malformed.message, help });
     }
+
+    // Terraform has many more expressions than the reader can tell from mistakes.
+    let is_terraform = [".tf", ".tfvars", ".tofu"].iter().any(|ending| file.ends_with(ending));
+    if is_terraform || malformed.is_expression() {
+        let what = if is_terraform { "Terraform's code" } else { "expressions of HCL 2" };
+        let message = format!("Squall does not evaluate {what}");
+        let help = "import the file or the Helm values that it produces".into();
+        return Err(Mistake { place, message, help });
+    }
     let entries = syntax.read(&syntax::without_templates(text)).map_err(|_| Mistake {
         place,
         message: format!("this is not {syntax}: {}", malformed.message),
@@ -385,6 +429,7 @@ impl Settings {
                     name: normalised(&entry.key),
                     local: normalised(&entry.key[entry.outer..]),
                     part: Part { file: number, number: entry.part },
+                    is_typed: entry.syntax == Syntax::Toml,
                     entry,
                     file: file.clone(),
                     number: all.len(),
@@ -418,6 +463,12 @@ impl Settings {
             services: services.map(|setting| setting.part).collect(),
             reserved: BTreeSet::new(),
             chosen: Vec::new(),
+            referred_to: all
+                .iter()
+                .flat_map(|setting| variables(&setting.entry.value))
+                .map(Into::into)
+                .collect(),
+            in_doubt: Vec::new(),
             asked: BTreeSet::new(),
             warnings,
             warned: BTreeSet::new(),
@@ -477,6 +528,11 @@ impl Settings {
             rest.nth(skipped)
         });
         in_sight.filter(|setting| !setting.is_removed)
+    }
+
+    /// Whether some value refers to the variable of this name.
+    pub(super) fn is_referred_to(&self, variable: &str) -> bool {
+        self.referred_to.contains(variable)
     }
 
     /// Everything that the files have.
@@ -609,10 +665,12 @@ impl Settings {
 
     /// Of two settings with one key, the greater counts: that of the later file, and within a file the
     /// member's own rather than a shared one. But systemd's `EnvironmentFile` overrides the unit's own
-    /// variables in any order.
-    fn precedence(&self, setting: &Setting, has_environment_file: bool) -> (bool, usize, bool) {
-        let yields_to_file = has_environment_file && setting.entry.frame.starts_with("Environment=");
-        (!yields_to_file, setting.part.file, self.chosen.contains(&setting.part))
+    /// variables in any order, and a container's own variables override those of a file.
+    fn precedence(&self, setting: &Setting, has_environment_file: bool) -> (bool, bool, usize, bool) {
+        let yields_to_file = has_environment_file && setting.entry.frame.starts_with(syntax::ENVIRONMENT);
+        let is_in_file = setting.entry.form == Form::Variable && setting.part.number == 0;
+        let yields_to_container = is_in_file && !self.services.is_empty();
+        (!yields_to_file, !yields_to_container, setting.part.file, self.chosen.contains(&setting.part))
     }
 
     /// Removes settings of any member that seem to reach no server. The safety net still warns of them.
@@ -692,7 +750,9 @@ impl Settings {
         range: RangeInclusive<u64>,
     ) -> Result<Value<u64>, Mistake> {
         let form = format!("a whole number from {} to {}, without a unit", range.start(), range.end());
-        let parse = |text: &str| text.strip_suffix(".0").unwrap_or(text).replace('_', "").parse().ok();
+        let is_in_file = self.take(key)?.is_some_and(|setting| setting.entry.form == Form::Key);
+        let parse = |text: &str| integer(text.strip_suffix(".0").filter(|_| is_in_file).unwrap_or(text));
+        self.refuse_text(key)?;
         self.value(key, default, &form, |text| parse(text).filter(|number| range.contains(number)))
     }
 
@@ -705,8 +765,22 @@ impl Settings {
             return Err(flag.mistake(message, format!("write --{key}=false or --{key}=true")));
         }
 
-        let value = self.take(key)?.and_then(Setting::boolean);
+        // Only a flag or a variable may be `1` or `t`.
+        self.refuse_text(key)?;
+        let is_short = |setting: &&Setting| {
+            setting.is_typed && ["0", "1", "t", "T", "f", "F"].contains(&&*setting.entry.value)
+        };
+        let value = self.take(key)?.filter(|setting| !is_short(setting)).and_then(Setting::boolean);
         self.value(key, default, "true or false", |_| value)
+    }
+
+    /// Refuses a value in quotes where the system expects a number or a switch.
+    fn refuse_text(&mut self, key: &str) -> Result<(), Mistake> {
+        let is_text = |setting: &&Setting| {
+            setting.is_typed && setting.entry.is_quoted && !syntax::is_unrendered(&setting.entry.value)
+        };
+        let Some(text) = self.take(key)?.filter(is_text) else { return Ok(()) };
+        Err(text.mistake(format!("the server refuses {} in quotes", last(key)), "remove the quotes"))
     }
 
     /// Takes a value that `parse` reads; `form` describes valid ones.
@@ -725,9 +799,18 @@ impl Settings {
         }
 
         let text = setting.entry.value.trim();
+        if text.contains('$') {
+            let source = if text.contains("$(") { "a command or a variable" } else { "a variable" };
+            let help = "write the value in its place, or import a running server's command line";
+            return Err(setting.mistake(format!("{source} decides {key}"), help));
+        }
         let value = parse(text)
             .ok_or_else(|| setting.mistake(format!("{key} can't be {text:?}"), format!("write {form}")))?;
-        Ok(Value { origin: format!("{key} = {value}"), value })
+
+        let name = normalised(key);
+        let rival = self.in_doubt.iter().map(|number| &self.all[*number]).find(|other| other.is_named(&name));
+        let doubt = rival.map(|rival| format!(" (assumed: Squall did not use {})", rival.place()));
+        Ok(Value { origin: format!("{key} = {value}{}", doubt.unwrap_or_default()), value })
     }
 
     /// Leaves out, with a warning, the templates that decide a key which a scenario can do without.
@@ -778,9 +861,10 @@ impl Settings {
         let mut found: Vec<&Setting> = places.into_iter().map(|at| &self.all[at]).collect();
 
         // `--name=$NAME` stands for the variable.
-        if found.iter().any(|setting| setting.is_variable()) {
-            found.retain(|setting| !setting.refers_to_variable());
-        }
+        let mut variables = found.clone();
+        variables.retain(|setting| setting.is_variable() || setting.is_in_environment());
+        variables.retain(|variable| !variable.refers_to(variable));
+        found.retain(|setting| !variables.iter().any(|variable| setting.refers_to(variable)));
 
         let has_environment_file = found.len() > 1 && self.has("EnvironmentFile");
         let precedence = |setting: &Setting| self.precedence(setting, has_environment_file);
@@ -795,13 +879,19 @@ impl Settings {
     /// The places of the settings that the system reads as this key. Warns of those that only look like it.
     fn read_as(&mut self, key: &str) -> Result<Vec<usize>, Mistake> {
         let name = normalised(key);
-        let alike = self.own().filter(|setting| setting.looks_like(&name));
+
+        // No server reads such a variable, although a script in its image may.
+        let is_unread = |setting: &Setting| {
+            setting.is_foreign_variable() && !self.is_referred_to(last(&setting.entry.key))
+        };
+        let alike = self.own().filter(|setting| setting.looks_like(&name) && !is_unread(setting));
         let places: Vec<usize> = alike.map(|setting| setting.number).collect();
 
         let mut found = Vec::new();
         for at in places {
             self.all[at].is_taken = true;
             let setting = &self.all[at];
+
             if setting.ignored.is_none() && setting.is_read_as(key, &name) {
                 found.push(at);
                 continue;
@@ -811,6 +901,7 @@ impl Settings {
             let written = setting.written_key().escape_debug();
             let why = match setting.ignored {
                 Some(why) => why.to_owned(),
+
                 None if setting.if_misspelt == Misspelt::Refused => {
                     let message = format!("the server does not start with the unknown key {written}");
                     return Err(setting.mistake(message, format!("write {key}")));

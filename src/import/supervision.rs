@@ -1,6 +1,7 @@
 //! Names the probes, limits and volumes around a server. They affect availability and are not simulated.
 
 use super::members::Part;
+use super::mounts;
 use super::sections::{self, Section};
 use super::settings::{Setting, Settings};
 use squall_core::plan::System;
@@ -16,6 +17,9 @@ const PROBE_FAILURES: u32 = 3;
 pub(super) const LIVENESS_PROBE: &str = "the liveness probe";
 pub(super) const LIVENESS_RISK: &str = "restarts a server that fails it. If it needs a leader, it restarts \
     healthy servers during an outage, which prolongs the outage";
+
+/// The folders at which Linux mounts a `tmpfs`, by file-hierarchy(7).
+const IN_MEMORY: [&str; 3] = ["/dev/shm", "/run", "/var/run"];
 
 const LOST_DATA: (&str, &str) =
     ("the temporary data volume", "is empty once a pod is replaced, so the server loses its log");
@@ -62,26 +66,47 @@ fn risk_of_section(system: System, section: &Section<'_>) -> Option<Risk> {
     Some((name, effect.into()))
 }
 
-/// The place and the risk of a `tmpfs` that holds the server's data.
+/// The place and the risk of a folder in memory that holds the server's data.
 fn data_in_memory(system: System, own: &[&Setting]) -> Option<(String, Risk)> {
-    let names_data = |setting: &&&Setting| {
+    let last = |is_wanted: fn(&Setting) -> bool| own.iter().copied().rfind(|setting| is_wanted(setting));
+    let data = last(|setting| {
         setting.last().ends_with("data-dir") || (setting.is_raft_storage() && setting.last() == "path")
+    });
+    let log = last(|setting| setting.last().ends_with("wal-dir") && !setting.entry.value.is_empty());
+    let folders = Vec::from_iter(data.into_iter().chain(log));
+    let holds_data = |path: &str| {
+        let seems_for_data = path.contains("data") || path.ends_with(&system.name().to_lowercase());
+        let holds_folder = folders.iter().any(|folder| Path::new(&folder.entry.value).starts_with(path));
+        path.starts_with('/') && (holds_folder || (data.is_none() && seems_for_data))
     };
-    let folders =
-        Vec::from_iter(own.iter().filter(names_data).map(|setting| Path::new(&setting.entry.value)));
+    let is_in_memory = |path: &str| IN_MEMORY.iter().any(|folder| Path::new(path).starts_with(folder));
 
     // Compose has a list of `PATH:OPTIONS`, as the flag of Docker does, or a volume of that type.
     let listed = own.iter().copied().filter(|setting| setting.last() == "tmpfs");
     let volumes = sections::all(own).filter(|volume| volume.value("type") == Some("tmpfs"));
-    let mut mounts = listed.chain(volumes.filter_map(|volume| volume.fields("target").next()));
+    let mounts = listed.chain(volumes.filter_map(|volume| volume.fields("target").next()));
 
-    let mount = mounts.find(|mount| {
-        let path = mount.entry.value.split(':').next().unwrap_or_default();
-        let seems_for_data = path.contains("data") || path.ends_with(&system.name().to_lowercase());
-        path.starts_with('/') && folders.last().map_or(seems_for_data, |folder| folder.starts_with(path))
-    })?;
-    let effect = "is in memory, so the server loses its log whenever its container stops";
-    Some((mount.place(), (LOST_DATA.0, effect.into())))
+    // In Kubernetes a container refers to such a volume by its name.
+    let of_pod = sections::all(own).filter(|volume| volume.value("empty-dir.medium") == Some("Memory"));
+    let of_pod = Vec::from_iter(of_pod.filter_map(|volume| volume.value("name")));
+    let of_pod =
+        sections::all(own).filter(|mount| mount.value("name").is_some_and(|name| of_pod.contains(&name)));
+    let mut mounts = mounts.chain(of_pod.filter_map(|mount| mount.fields("mount-path").next()));
+    let tmpfs = mounts.find(|mount| holds_data(mount.entry.value.split(':').next().unwrap_or_default()));
+
+    // A volume takes the place of the container's own folder.
+    let is_mounted = own.iter().any(|setting| {
+        let mut paths = setting.entry.value.split(':');
+        ["mount-path", "target", "volumes"].contains(&setting.last()) && paths.any(holds_data)
+    });
+    let of_host = mounts::volumes(own)
+        .into_iter()
+        .find(|(volume, target)| holds_data(target) && is_in_memory(&volume.source));
+    let folder = folders.iter().copied().find(|folder| is_in_memory(&folder.entry.value) && !is_mounted);
+
+    let found = tmpfs.or(of_host.map(|(volume, _)| volume.setting)).or(folder)?;
+    let effect = "is in memory, so the server loses its log whenever its container or its machine stops";
+    Some((found.place(), (LOST_DATA.0, effect.into())))
 }
 
 fn liveness_risk(system: System, probe: &Section<'_>) -> String {

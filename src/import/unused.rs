@@ -6,16 +6,19 @@
 //! 2. Each setting that the import has used, or knows to be another program's, cancels its own mention.
 //! 3. The rest get a warning, and the scenario calls no value of their topics a default.
 //!
+//! A setting that the import has withheld gets a warning with the reason, in place of the general one.
+//!
 //! Every key that a reader in `systems` asks for is a topic, so a new key needs no entry here.
 
 use super::draft::Server;
 use super::labels;
 use super::layout::{ASSUMED, LOSS_OF_ZONE, Layout};
 use super::members::{Member, Part};
-use super::settings::{DEFAULT, Setting, Settings, last};
-use super::syntax::{Form, Syntax};
+use super::settings::{DEFAULT, Setting, Settings, last, variables};
+use super::syntax::{Fate, Form, Syntax};
 use super::{Mistake, release, sections, spelling, syntax};
 use squall_core::plan::System;
+use squall_judges::report::format::wrap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A warning names at most this many lines.
@@ -95,6 +98,8 @@ pub(super) struct Unused<'a> {
     files: &'a [(String, String)],
     /// Each with the number of times that its line has it.
     mentions: BTreeMap<Mention, usize>,
+    /// The warnings for settings that were withheld. Those that the server may get have a mention too.
+    reasons: BTreeMap<Mention, String>,
 }
 
 impl<'a> Unused<'a> {
@@ -120,10 +125,11 @@ impl<'a> Unused<'a> {
         }
 
         let counted = layout.filter(|layout| layout.voters.origin != ASSUMED).map(|layout| layout.servers);
-        let mut unused = Self { topics, files, mentions };
+        let mut unused = Self { topics, files, mentions, reasons: BTreeMap::new() };
         let has_sites = layout.is_some_and(|layout| layout.sites.is_some());
         let hint = if has_sites { None } else { unused.hint_of_zones(settings) };
         unused.cancel(&unused.used(settings, counted, &loop_variables));
+        unused.add_reasons(settings);
         if let Some(hint) = hint {
             unused.mentions.entry(hint).or_insert(1);
         }
@@ -141,9 +147,34 @@ impl<'a> Unused<'a> {
         unused
     }
 
-    /// Warns once for each topic and file.
+    /// Notes why the server does not get the settings that were withheld, or may not.
+    fn add_reasons(&mut self, settings: &Settings) {
+        const REMEDY: &str = "so Squall did not use it. Import the settings that your servers end up with";
+
+        for setting in settings.with_removed().filter(|setting| !setting.is_inert) {
+            let Some(fate) = setting.entry.fate else { continue };
+            let Some(topic) = self.topics.of_value(setting) else { continue };
+            let mention = Mention { topic, file: setting.part.file, line: setting.entry.line };
+            let why = match fate {
+                Fate::Replaced => continue,
+                Fate::Lost(why) | Fate::Refused(why, _) => format!("is ignored: {why}"),
+                Fate::Conditional(line) => format!("depends on the condition in line {line}, {REMEDY}"),
+                Fate::Unknown(why) => format!("is in doubt: {why}, {REMEDY}"),
+            };
+            self.reasons
+                .insert(mention, format!("{}: {} {why}", setting.place(), self.topics.all[topic].name));
+            if matches!(fate, Fate::Conditional(_) | Fate::Unknown(_)) {
+                self.mentions.insert(mention, 1);
+            }
+        }
+    }
+
+    /// Gives the reasons, and warns of the other mentions once for each topic and file.
     pub(super) fn warn(&self, settings: &mut Settings) {
-        let mentions = Vec::from_iter(self.mentions.keys());
+        self.reasons.values().for_each(|warning| settings.warn(warning.clone()));
+
+        let mentions =
+            Vec::from_iter(self.mentions.keys().filter(|mention| !self.reasons.contains_key(mention)));
         for group in mentions.chunk_by(|one, next| (one.topic, one.file) == (next.topic, next.file)) {
             let Topic { name, role, .. } = &self.topics.all[group[0].topic];
             let others = Vec::from_iter(group[1..].iter().map(|mention| mention.line.to_string()));
@@ -171,11 +202,20 @@ impl<'a> Unused<'a> {
         }
     }
 
-    /// Marks the defaults that a mention may overrule as assumptions.
-    pub(super) fn doubt_defaults(&self, servers: &mut [(Member, Server)], layout: &mut Layout) {
+    /// Marks the defaults that a mention may overrule as assumptions. If the server gets unknown flags or
+    /// variables at some place, that may overrule any.
+    pub(super) fn doubt_defaults(
+        &self,
+        servers: &mut [(Member, Server)],
+        layout: &mut Layout,
+        unknown: Option<&str>,
+    ) {
         let origins = servers.iter_mut().flat_map(|(_, server)| server.origins_mut());
         for origin in origins.chain([&mut layout.voters.origin]) {
             *origin = self.without_defaults(origin);
+            if let Some(place) = unknown {
+                *origin = origin.replace(DEFAULT, &format!("(assumed: Squall can't tell what {place} adds)"));
+            }
         }
 
         if let Some(&release) = self.mentions.keys().find(|mention| mention.topic == Topics::OLD_RELEASES) {
@@ -193,7 +233,12 @@ impl<'a> Unused<'a> {
 
     /// The same for a mistake, such as timers that don't fit each other.
     pub(super) fn doubt_mistake(&self, mistake: Mistake) -> Mistake {
-        Mistake { message: self.without_defaults(&mistake.message), ..mistake }
+        let notes: String = self
+            .reasons
+            .values()
+            .map(|warning| format!("\n{}", wrap(&format!("note: {warning}"), 80).trim_end()))
+            .collect();
+        Mistake { message: self.without_defaults(&mistake.message) + &notes, ..mistake }
     }
 
     /// A text in which each `KEY = VALUE (default)` is an assumption if its key has a mention.
@@ -255,6 +300,7 @@ impl<'a> Unused<'a> {
             let is_counted = || value.parse::<u64>().is_ok_and(|count| Some(count) <= counted);
             match self.topics.role_of(setting) {
                 _ if setting.is_explained => true,
+                _ if setting.entry.fate.is_some() => self.topics.of_value(setting).is_some(),
                 None => false,
                 Some(_) if value.is_empty() && !setting.is_section() => true,
                 // A list of members is taken as text. It may be a variable, or end at a space within `$(..)`.
@@ -378,6 +424,12 @@ impl Topics {
         topic.map(|topic| self.all[topic].role)
     }
 
+    /// The topic of a setting whose value the import would take.
+    fn of_value(&self, setting: &Setting) -> Option<usize> {
+        let topic = self.named(as_text(setting).split(['=', ':']).next()?)?;
+        matches!(self.all[topic].role, Role::Value | Role::OfEachServer).then_some(topic)
+    }
+
     /// The topic that a word names, with any prefix and in any spelling: `etcd_election_timeout_ms`.
     fn named(&self, word: &str) -> Option<usize> {
         let own = letters(word);
@@ -452,12 +504,4 @@ fn loop_variable(line: &str) -> Option<String> {
     let mut words = line.split([' ', '\t', '(', '=', ';']).filter(|word| !word.is_empty());
     words.find(|word| *word == "for")?;
     words.next().map(String::from)
-}
-
-/// The names after the dollar signs in a text.
-fn variables(text: &str) -> impl Iterator<Item = &str> {
-    let ends_name = |letter: char| !letter.is_alphanumeric() && letter != '_';
-    text.split('$')
-        .skip(1)
-        .filter_map(move |rest| rest.trim_start_matches(['{', '(']).split(ends_name).next())
 }

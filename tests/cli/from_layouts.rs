@@ -71,3 +71,45 @@ fn the_table_repeats_what_is_not_simulated() {
     let text = table(settings, "follower-crash", 0);
     assert!(text.contains("the liveness probe (needs a test on your real cluster)"), "{text}");
 }
+
+#[test]
+fn a_rule_spreads_only_the_pods_that_it_selects() {
+    let expression = |text| format!("labelSelector: {{matchExpressions: [{{{text}}}]}}");
+    let own = "labelSelector: {matchLabels: {app: etcd}}";
+
+    // Whether a spread constraint counts, and whether an anti-affinity does.
+    for (fields, expected) in [
+        ("", [false, false]),
+        ("labelSelector: {}", [false, true]),
+        (own, [true, true]),
+        ("labelSelector: {matchLabels: {app: web}}", [false, false]),
+        ("labelSelector: {matchLabels: {app: etcd, tier: db}}", [false, false]),
+        (&expression("key: app, operator: In, values: [web, etcd]"), [true, true]),
+        (&expression("key: app, operator: NotIn, values: [etcd]"), [false, false]),
+        (&expression("key: tier, operator: NotIn, values: [web]"), [true, true]),
+        (&expression("key: tier, operator: Exists"), [false, false]),
+        (&expression("key: tier, operator: DoesNotExist"), [true, true]),
+        (&format!("{own}, matchLabelKeys: [apps.kubernetes.io/pod-index]"), [false, false]),
+        (&format!("{own}, namespaces: [other]"), [false, false]),
+    ] {
+        let rule = format!("[{{topologyKey: topology.kubernetes.io/zone, {fields}}}]");
+        let rules = [
+            format!("topologySpreadConstraints: {rule}"),
+            format!(
+                "affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: {rule}}}}}"
+            ),
+        ];
+        let has_sites = rules.map(|rule| {
+            let pod = format!(
+                "{{metadata: {{labels: {{app: etcd}}}}, spec: {{containers: [{{image: etcd}}], {rule}}}}}"
+            );
+            let set = format!(
+                "kind: StatefulSet\nmetadata: {{namespace: db}}\nspec: {{replicas: 3, template: {pod}}}"
+            );
+            let outcome = outcome(&format!("-- set.yaml\n{set}"));
+            assert_ne!(outcome.contains("(name: "), outcome.contains("set.yaml:3: this rule spreads only"));
+            outcome.contains("(name: ")
+        });
+        assert_eq!(has_sites, expected, "{fields}");
+    }
+}

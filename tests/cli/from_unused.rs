@@ -135,7 +135,7 @@ fn a_setting_in_drawn_surroundings_is_taken_or_warned_of() {
         } else {
             let is_default = |line: &str| line.contains(&format!("{key} = ")) && line.contains("default");
             assert!(warnings.contains(&format!("{file}:{line}: ")), "{case}");
-            assert!(!scenario.lines().any(is_default), "{case}");
+            assert!(warnings.contains(" is ignored: ") || !scenario.lines().any(is_default), "{case}");
             warned += 1;
         }
     }

@@ -21,6 +21,7 @@ mod failure_modes;
 mod files;
 mod from;
 mod from_layouts;
+mod from_scripts;
 mod from_tools;
 mod from_unused;
 mod fuzz;

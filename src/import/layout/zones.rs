@@ -251,7 +251,7 @@ impl Placement {
 
         // Replicas that are spread can't share the zone that their settings state, so that is a placeholder.
         let is_placeholder =
-            |statement: &Statement| statement.force == Force::Own && spread.is_some() && hosts > 1;
+            |statement: &Statement| statement.force == Force::Own && spread > Some(Force::Idle) && hosts > 1;
         let mut named = own.to_vec();
         named.retain(|statement| statement.zone.is_some() && !is_placeholder(statement));
         let precedence = |it: &Statement| (member.parts.contains(&it.part), it.force, it.part.file);
@@ -259,6 +259,14 @@ impl Placement {
         named.retain(|statement| Some(precedence(statement)) == highest);
 
         let mut zones = named_zones(&named)?;
+        let idle = own.iter().find(|rule| rule.force == Force::Idle && spread == Some(Force::Idle));
+        if let Some(Statement { place, .. }) = idle.filter(|_| zones.len() != 1) {
+            return Err(format!(
+                "{place}: this rule spreads only the pods that its labelSelector matches, and Squall found no match \
+                 with the servers. They may all run in one zone, so the scenario has no sites. Correct the \
+                 selector, or add `network.sites` to the scenario"
+            ));
+        }
         if zones.is_empty() && hosts == 1 {
             return Err(format!(
                 "{place}: a rule spreads the servers, but Squall found no names for their zones. Add \

@@ -1,6 +1,6 @@
 //! Configurations that stand within a value, as in config maps, Helm values and the resources of operators.
 
-use super::{Entry, Form, Syntax, TEMPLATE, indentation};
+use super::{Entry, Fate, Form, Syntax, TEMPLATE, indentation};
 
 /// The settings within the value of an entry, or else the entry itself.
 ///
@@ -33,6 +33,9 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
     let within_block =
         |frame: &str| format!("{block}{}", frame.replace('\n', &format!("\n{}", indentation(block))));
 
+    // In quotes, lines are separated by escapes.
+    let outer_line = |line: usize| if outer.is_quoted { outer.line } else { outer.line + line - 1 };
+
     // Each inner entry gets its key and line in the outer file. Its frame, the text that leads up to it, gets
     // the outer sections and their indentation.
     let placed = |entry: Entry| Entry {
@@ -41,8 +44,11 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
         is_for_others: outer.is_for_others || entry.is_for_others,
         key: if entry.key.is_empty() { outer.key.clone() } else { format!("{}.{}", outer.key, entry.key) },
         outer: outer.key.len() + usize::from(!entry.key.is_empty()),
-        // In quotes, lines are separated by escapes.
-        line: if outer.is_quoted { outer.line } else { outer.line + entry.line - 1 },
+        line: outer_line(entry.line),
+        fate: match entry.fate {
+            Some(Fate::Conditional(line)) => Some(Fate::Conditional(outer_line(line))),
+            fate => fate.or(outer.fate),
+        },
         part,
         ..entry
     };
@@ -58,5 +64,15 @@ pub(in crate::import) fn without_templates(text: &str) -> String {
         let is_alone = before.trim().is_empty() && after.trim().is_empty();
         Some(if is_alone { String::new() } else { format!("{before}{TEMPLATE}{after}") })
     };
-    text.lines().map(|line| plain(line).unwrap_or_else(|| line.into()) + "\n").collect()
+
+    let mut lines: Vec<String> = Vec::new();
+    for line in text.lines() {
+        // An empty line would end a command that goes on after the action.
+        let above = lines.last().filter(|above| above.ends_with('\\'));
+        lines.push(match (plain(line), above) {
+            (Some(rest), Some(above)) if rest.is_empty() => format!("{}\\", indentation(above)),
+            (rest, _) => rest.unwrap_or_else(|| line.into()),
+        });
+    }
+    lines.join("\n") + "\n"
 }

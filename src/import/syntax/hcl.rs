@@ -6,11 +6,14 @@
 use super::{Entry, Form, Malformed, Style, Syntax, check_depth, check_key, joined};
 use std::borrow::Cow;
 
+pub(super) const EXPRESSION: &str = "this is an expression";
+
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
-    let mut reader = Reader { rest: text, line: 1, entries: Vec::new() };
+    let mut reader = Reader { rest: text, line: 1, is_json: false, entries: Vec::new() };
 
     // JSON is one object, whereas HCL has no braces around its settings.
     if reader.peek()? == Some('{') {
+        reader.is_json = true;
         reader.value("", 0)?;
         for entry in &mut reader.entries {
             entry.style = Style::Json;
@@ -26,6 +29,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
 struct Reader<'a> {
     rest: &'a str,
     line: usize,
+    is_json: bool,
     entries: Vec<Entry>,
 }
 
@@ -96,20 +100,28 @@ impl<'a> Reader<'a> {
 
         let ends_word = |c: char| !c.is_alphanumeric() && !"_-.+".contains(c);
         match self.rest.find(ends_word).unwrap_or(self.rest.len()) {
+            0 if !self.is_json && self.rest.starts_with(['(', '[', '?', '*', '!', '&', '|', '>']) => {
+                Err(Malformed { line: self.line, message: EXPRESSION.into() })
+            }
             0 => Err(self.missing("a name or a value")),
             length => Ok(self.advance(length).into()),
         }
     }
 
-    /// Reads from a quote to the closing one in the same line, and returns the text with both.
+    /// Reads from a quote to the closing one in the same line, and returns the text with both. Within
+    /// `${..}` quotes and line ends don't count, by `scanString` in HCL's `hcl/scanner/scanner.go`.
     fn quoted(&mut self) -> Result<&'a str, Malformed> {
         let mut is_escaped = false;
+        let mut braces = 0;
         for (at, letter) in self.rest.char_indices().skip(1) {
             match letter {
-                '\n' => break,
-                '"' if !is_escaped => return Ok(self.advance(at + 1)),
-                _ => is_escaped = letter == '\\' && !is_escaped,
+                '{' if braces > 0 || (self.rest[..at].ends_with('$') && !self.is_json) => braces += 1,
+                '}' if braces > 0 => braces -= 1,
+                '\n' if braces == 0 => break,
+                '"' if braces == 0 && !is_escaped => return Ok(self.advance(at + 1)),
+                _ => {}
             }
+            is_escaped = letter == '\\' && !is_escaped;
         }
         Err(self.missing("a quote"))
     }

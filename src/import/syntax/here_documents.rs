@@ -1,7 +1,7 @@
 //! The configuration files that a script writes, as in `cat > a.hcl <<EOF`.
 
 use super::comments::without_comment;
-use super::{Entry, Form, Syntax, TEMPLATE, UNREAD, shell};
+use super::{Entry, Fate, Form, Malformed, Syntax, TEMPLATE, UNREAD, shell, tokens};
 use std::collections::BTreeMap;
 
 /// The number of the first part that is a here-document. The parts of commands count up from 0, and those of
@@ -37,13 +37,19 @@ impl Written<'_> {
 }
 
 /// The settings in a script. Each configuration file that it writes is a part of its own.
-pub(super) fn script(text: &str) -> Vec<Entry> {
-    read(text).0
+pub(super) fn script(text: &str) -> Result<Vec<Entry>, Malformed> {
+    let (rest, written, _) = read(text);
+    let (mut entries, outcome) = shell::script(&tokens::letters(&rest, 1))?;
+    let condition = |entry: &Entry| outcome.condition(entry.line).filter(|_| entry.key != UNREAD);
+    entries.extend(
+        written.into_iter().map(|entry| Entry { fate: condition(&entry).map(Fate::Conditional), ..entry }),
+    );
+    Ok(entries)
 }
 
 /// The files that the commands in a text write, also if they stand within YAML.
 pub(in crate::import) fn written<'a>(file: &str, text: &'a str) -> Vec<Written<'a>> {
-    let read_lines = if Syntax::detect(file, text) == Syntax::Shell { read(text).1 } else { Vec::new() };
+    let read_lines = if Syntax::detect(file, text) == Syntax::Shell { read(text).2 } else { Vec::new() };
     let all = text.lines().zip(1..).map(|(command, line)| Written {
         path: target(without_comment(command)),
         is_read: read_lines.binary_search(&line).is_ok(),
@@ -51,8 +57,9 @@ pub(in crate::import) fn written<'a>(file: &str, text: &'a str) -> Vec<Written<'
     all.filter(|written| !written.path.is_empty()).collect()
 }
 
-/// The settings in a script, and the lines of the commands whose here-documents were read.
-fn read(text: &str) -> (Vec<Entry>, Vec<usize>) {
+/// A script without the configuration files in it, the settings of those, and the lines of the commands whose
+/// here-documents were read.
+fn read(text: &str) -> (String, Vec<Entry>, Vec<usize>) {
     let mut read_lines = Vec::new();
     let mut lines: Vec<&str> = text.lines().collect();
     let mut latest = BTreeMap::new();
@@ -86,7 +93,7 @@ fn read(text: &str) -> (Vec<Entry>, Vec<usize>) {
         if !is_part {
             continue;
         }
-        lines[first..next].fill("");
+        lines[first..first + length].fill("");
 
         // A script may write the same path on several machines, so only appending continues a file.
         let appends = command.contains(">>") || command.contains("tee -a");
@@ -96,9 +103,7 @@ fn read(text: &str) -> (Vec<Entry>, Vec<usize>) {
         written.extend(entries.into_iter().map(placed));
     }
 
-    let mut entries = shell::script(&lines.join("\n"));
-    entries.extend(written);
-    (entries, read_lines)
+    (lines.join("\n"), written, read_lines)
 }
 
 /// The word that ends the here-document of a command: `EOF` for `cat <<-'EOF'`.

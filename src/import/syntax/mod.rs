@@ -4,13 +4,18 @@ mod comments;
 mod embedded;
 mod hcl;
 mod here_documents;
+mod launch;
+mod script;
 mod shell;
+mod tokens;
 mod toml;
+mod unit;
 mod yaml;
 
 pub(super) use comments::without_comments;
 pub(super) use embedded::without_templates;
 pub(super) use here_documents::written;
+pub(super) use unit::ENVIRONMENT;
 
 use squall_core::plan::System;
 use std::fmt;
@@ -28,6 +33,7 @@ const MOST_VALUES: usize = 500_000;
 const TOO_LONG: &str = "this key is too long";
 const TOO_DEEP: &str = "sections are nested too deep";
 const TOO_MANY: &str = "the file has too many values, or its aliases stand for too many";
+const TOO_LONG_TO_FOLLOW: &str = "the script has too many steps, or its variables grow too long";
 
 /// The key of the section that marks a command. For a probe its value is the command's text.
 pub(super) const COMMAND: &str = "[command]";
@@ -35,10 +41,17 @@ pub(super) const COMMAND: &str = "[command]";
 /// The key of the section that marks a here-document of HCL, TOML or YAML that could not be parsed.
 pub(super) const UNREAD: &str = "[unread]";
 
+/// The key of a file that a script reads with `.`, and whose variables it does not export.
+pub(super) const SOURCE: &str = "[source]";
+
+/// The key of a word such as `$OPTIONS` among a server's arguments.
+pub(super) const UNKNOWN_ARGUMENTS: &str = "[arguments]";
+
 /// The word that stands for an action of a template.
 pub(super) const TEMPLATE: &str = "template";
 
 /// A setting as a file has it.
+#[derive(Clone)]
 pub(super) struct Entry {
     /// With its sections before it, separated by dots. Items of a list have the list's key.
     pub(super) key: String,
@@ -61,8 +74,27 @@ pub(super) struct Entry {
     /// Whether something other than a server reads it, such as a probe, a sidecar or a client.
     pub(super) is_for_others: bool,
     pub(super) style: Style,
-    /// Whether its value stands in quotes, in YAML, HCL or JSON.
+    /// Whether its value stands in quotes, in YAML, TOML, HCL or JSON.
     pub(super) is_quoted: bool,
+    /// The variable in whose value a flag stands, as `OPTIONS` in an environment file.
+    pub(super) holder: Option<String>,
+    /// `None` if nothing keeps it from the server.
+    pub(super) fate: Option<Fate>,
+}
+
+/// Why the server does not get a setting, or may not.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fate {
+    /// Another setting overrides it, or has taken over its value. That needs no warning.
+    Replaced,
+    /// The server never gets it, for this reason.
+    Lost(&'static str),
+    /// The condition in this line decides.
+    Conditional(usize),
+    /// What the server gets can't be known, for this reason.
+    Unknown(&'static str),
+    /// The server does not start with it: the message, and the remedy.
+    Refused(&'static str, &'static str),
 }
 
 /// How an entry is written, where its syntax allows several ways.
@@ -105,6 +137,11 @@ impl Entry {
         self.part >= here_documents::FIRST_PART && self.syntax != Syntax::Shell
     }
 
+    /// The name of a variable where it gets no value, as in `export NAME`. That needs no warning.
+    fn mention(name: &str, line: usize) -> Self {
+        Self { fate: Some(Fate::Replaced), ..Self::new(Syntax::Shell, Form::Key, name, "", line) }
+    }
+
     fn new(syntax: Syntax, form: Form, key: &str, value: &str, line: usize) -> Self {
         Self {
             key: key.into(),
@@ -119,6 +156,8 @@ impl Entry {
             is_for_others: false,
             style: Style::Plain,
             is_quoted: false,
+            holder: None,
+            fate: None,
         }
     }
 }
@@ -151,7 +190,12 @@ pub(super) struct Malformed {
 impl Malformed {
     /// Whether the text may be well formed, but is beyond a limit.
     pub(super) fn is_beyond_limit(&self) -> bool {
-        [TOO_LONG, TOO_DEEP, TOO_MANY].contains(&self.message.as_str())
+        [TOO_LONG, TOO_DEEP, TOO_MANY, TOO_LONG_TO_FOLLOW].contains(&self.message.as_str())
+    }
+
+    /// Whether the text has an expression of HCL 2 here, such as a call of a function.
+    pub(super) fn is_expression(&self) -> bool {
+        self.message == hcl::EXPRESSION
     }
 }
 
@@ -213,7 +257,7 @@ impl Syntax {
     pub(super) fn read(self, text: &str) -> Result<Vec<Entry>, Malformed> {
         let outer = match self {
             // A script within a value is a single part, so its here-documents could not be told apart.
-            Self::Shell => here_documents::script(text),
+            Self::Shell => here_documents::script(text)?,
             // To Kubernetes a manifest in JSON means the same as in YAML.
             Self::Hcl if text.trim_start().starts_with('{') && text.contains(r#""apiVersion""#) => {
                 yaml::read(text).or_else(|_| hcl::read(text))?
@@ -230,7 +274,7 @@ impl Syntax {
     fn read_outer(self, text: &str) -> Result<Vec<Entry>, Malformed> {
         match self {
             Self::Hcl => hcl::read(text),
-            Self::Shell => Ok(shell::script(text)),
+            Self::Shell => shell::script(&tokens::letters(text, 1)).map(|(entries, _)| entries),
             Self::Toml => toml::read(text),
             Self::Yaml => yaml::read(text),
         }

@@ -1,9 +1,32 @@
 //! Flags and environment variables, as in a command line, a script, an environment file or a systemd unit.
 //!
-//! Quotes are dropped, not obeyed: no value that is taken has a space, and flags often stand within quotes,
-//! as in `OPTIONS="--a 1 --b 2"`.
+//! If the text starts a server, `script` or `unit` tells exactly what that gets. Any other text may be read
+//! by a shell, by systemd or by a tool, so all its flags and variables count. There quotes are dropped, not
+//! obeyed: no value that is taken has a space, and flags often stand within quotes, as in `OPTIONS="--a 1 --b
+//! 2"`.
 
-use super::{Entry, Form, Syntax, system_of};
+use super::launch::{self, Launch, Start, Variables};
+use super::script::{self, NOT_EXPORTED, Outcome};
+use super::tokens::{Letter, Text, string};
+use super::{
+    Entry, Fate, Form, Malformed, SOURCE, Syntax, UNKNOWN_ARGUMENTS, is_unrendered, system_of, unit,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) const ENDS_EARLIER: &str = "the server's command ends before this line. A comment, an empty line \
+    or a missing backslash can end it";
+
+const JOINED: Fate = Fate::Refused(
+    "the server refuses a flag with a space in its name",
+    "write `--flag=value`, with each flag as an argument of its own",
+);
+const STRAY: Fate = Fate::Refused(
+    "etcd refuses an argument that is no flag",
+    "look for a space after a backslash, a comment, or a value with a space",
+);
+
+/// Parts of the names of flags that may be given several times. Of any other flag the last one counts.
+const LISTS: [&str; 5] = ["join", "config", "meta", "label", UNKNOWN_ARGUMENTS];
 
 /// Flags that need no value, of those that are taken.
 const SWITCHES: [&str; 8] = [
@@ -24,6 +47,19 @@ pub(super) const ETCD_ARGUMENT: &str = "etcd-arg";
 pub(super) struct Word {
     pub(super) text: String,
     pub(super) line: usize,
+    /// The line of a condition that decides some of it.
+    pub(super) condition: Option<usize>,
+}
+
+impl Word {
+    /// An empty word has no line of its own, and gets this one.
+    pub(super) fn new(letters: &[Letter], line: usize) -> Self {
+        Self {
+            text: string(letters),
+            line: letters.first().map_or(line, |first| first.line as usize),
+            condition: letters.iter().find_map(|letter| Some(letter.condition? as usize)),
+        }
+    }
 }
 
 /// The words of a text that begins in this line, without comments.
@@ -36,15 +72,22 @@ pub(super) fn words(text: &str, first_line: usize) -> Vec<Word> {
         }
 
         for word in simplified(text).split_whitespace() {
-            // A list of members goes on after a comma, even in the next line.
-            let is_member = word.contains("://") && !word.starts_with('-');
-            match all.last_mut() {
-                Some(list) if is_member && list.text.ends_with(',') => list.text += word,
-                _ => all.push(Word { text: word.to_owned(), line }),
-            }
+            push(&mut all, Word { text: word.to_owned(), line, condition: None });
         }
     }
     all
+}
+
+/// Adds a word. A list of members goes on after a comma, even in the next line.
+fn push(all: &mut Vec<Word>, word: Word) {
+    let is_member = word.text.contains("://") && !word.text.starts_with('-');
+    match all.last_mut() {
+        Some(list) if is_member && list.text.ends_with(',') => {
+            list.text += &word.text;
+            list.condition = list.condition.or(word.condition);
+        }
+        _ => all.push(word),
+    }
 }
 
 /// A line without quotes, backslashes, semicolons and its comment, and with `name = value` as one word.
@@ -58,31 +101,231 @@ fn simplified(line: &str) -> String {
     if is_one_variable { text.replace("= ", "=") } else { text }
 }
 
-/// The settings in a script. The flags of the first server that it starts get `part` 1, those of the second
-/// `part` 2, and so on. A variable keeps a leading word such as `export ` as its `frame`.
-pub(super) fn script(text: &str) -> Vec<Entry> {
+/// The settings in a script or a unit, and what it does. Those of the first server that it starts get `part`
+/// 1, those of the second `part` 2, and so on. A variable keeps a leading word such as `export ` as its
+/// `frame`.
+pub(super) fn script(letters: &[Letter]) -> Result<(Vec<Entry>, Outcome), Malformed> {
+    let (text, first_line) = (string(letters), letters.first().map_or(1, |first| first.line as usize));
+    if unit::is_unit(&text) {
+        return Ok((unit::read(letters)?, Outcome::default()));
+    }
+
+    let outcome = script::follow(letters)?;
+    let written = entries(&words(&text, first_line));
+    let mut entries = match outcome.starts.is_empty() {
+        true => without_server(written, &outcome, &text),
+        false => with_servers(written, &outcome),
+    };
+    entries.extend(outcome.named.iter().map(|(name, line)| Entry::mention(name, *line)));
+    for (path, line, is_exported) in &outcome.sources {
+        let key = if *is_exported { "EnvironmentFile" } else { SOURCE };
+        entries.push(Entry::new(Syntax::Shell, Form::Variable, key, path, *line));
+    }
+
     let lines: Vec<&str> = text.lines().map(str::trim_start).collect();
-    let mut entries = entries(&words(text, 1));
+    for entry in entries.iter_mut().filter(|entry| entry.form == Form::Variable) {
+        let line = lines.get(entry.line.saturating_sub(first_line)).copied().unwrap_or_default();
+        let frames = [unit::ENVIRONMENT, "export ", "-e ", "--env "];
+        entry.frame = frames.into_iter().find(|word| line.starts_with(word)).unwrap_or_default().into();
+    }
+    Ok((entries, outcome))
+}
+
+/// The settings that are written in a text which starts no server, such as an environment file or a script
+/// that writes one. Of its own variables only the last values count.
+fn without_server(mut written: Vec<Entry>, outcome: &Outcome, text: &str) -> Vec<Entry> {
+    let is_script = text.starts_with("#!");
+    let starts_service = is_script && text.contains("systemctl ");
+    let last_lines = outcome.variables.values().flat_map(|variable| variable.value.iter());
+    let conditions = BTreeMap::from_iter(last_lines.map(|letter| (letter.line as usize, letter.condition)));
 
     let mut part = 0;
-    for entry in &mut entries {
-        if entry.form == Form::Program {
-            part += 1;
+    for entry in &mut written {
+        part += usize::from(entry.form == Form::Program);
+        entry.part = if entry.form == Form::Variable { 0 } else { part };
+
+        let Some(holder) = outcome.assigned.get(&entry.line) else {
+            entry.fate =
+                outcome.condition(entry.line).filter(|_| entry.form != Form::Program).map(Fate::Conditional);
+            continue;
+        };
+        let name = if entry.form == Form::Variable { &entry.key } else { holder };
+        let Some(variable) = outcome.variables.get(name) else { continue };
+        let is_used = outcome.expanded.contains(name) || entry.form != Form::Variable;
+        entry.fate = match conditions.get(&entry.line) {
+            Some(Some(line)) => Some(Fate::Conditional(*line as usize)),
+            None if variable.line as usize != entry.line => Some(Fate::Replaced),
+            _ if is_script && variable.barrier.is_some() && !is_used => Some(Fate::Lost(NOT_EXPORTED)),
+            _ if starts_service && !is_used => {
+                Some(Fate::Lost("systemd passes no variable of a script to a service"))
+            }
+            _ => None,
+        };
+        entry.holder = entry.form.is_flag().then(|| holder.clone());
+    }
+    written
+}
+
+/// What the servers of a script get, and the other settings in its assignments, with the reason why they
+/// don't.
+fn with_servers(written: Vec<Entry>, outcome: &Outcome) -> Vec<Entry> {
+    let mut entries = of_starts(&outcome.starts);
+    let received = BTreeSet::from_iter(entries.iter().map(|entry| (entry.line, entry.key.clone())));
+    let has_unknown_arguments =
+        entries.iter().any(|entry| entry.value.contains("$(") || entry.key == UNKNOWN_ARGUMENTS);
+
+    let mut used_lines = BTreeSet::new();
+    for start in &outcome.starts {
+        let passed = start.variables.values().filter(|variable| variable.barrier.is_none());
+        let letters =
+            passed.flat_map(|variable| variable.value.iter()).chain(start.arguments.iter().flatten());
+        used_lines.extend(letters.map(|letter| letter.line as usize));
+    }
+
+    let fate = |entry: &Entry| {
+        if entry.form.is_flag() && outcome.orphans.contains(&entry.line) {
+            return Some(Fate::Lost(ENDS_EARLIER));
+        }
+        let is_used = used_lines.contains(&entry.line);
+        if entry.form != Form::Variable {
+            outcome.assigned.get(&entry.line)?;
+            let why = "the server's command does not get this value of the variable that holds it";
+            return (entry.form.is_flag() && !is_used && !has_unknown_arguments).then_some(Fate::Lost(why));
         }
 
-        // Variables belong to no single command, so they stay in part 0.
-        if entry.form == Form::Variable {
-            let begins_line = |word: &&str| lines[entry.line - 1].starts_with(word);
-            entry.frame = ["Environment=", "export ", "-e ", "--env "]
-                .into_iter()
-                .find(begins_line)
-                .unwrap_or_default()
-                .into();
-        } else {
-            entry.part = part;
+        outcome.assignments.get(&(entry.key.clone(), entry.line))?;
+        let own = outcome.starts[0].variables.get(&entry.key);
+        Some(match own {
+            _ if is_used && outcome.expanded.contains(&entry.key) => Fate::Replaced,
+            Some(own) if own.barrier.is_none() && (is_used || own.line as usize > entry.line) => {
+                Fate::Replaced
+            }
+            _ => {
+                let barrier = own.filter(|own| !own.value.is_empty()).and_then(|own| own.barrier);
+                Fate::Lost(barrier.unwrap_or("this assignment is not in effect when the server starts"))
+            }
+        })
+    };
+    let others = written.into_iter().filter(|entry| !received.contains(&(entry.line, entry.key.clone())));
+    entries.extend(others.filter_map(|entry| Some(Entry { fate: Some(fate(&entry)?), ..entry })));
+    entries
+}
+
+/// What each start passes to its server. A script may start one server in several ways, and then only what
+/// they have in common is certain.
+fn of_starts(starts: &[Start]) -> Vec<Entry> {
+    let settings = Vec::from_iter(starts.iter().map(Start::settings));
+    let is_name = |entry: &&Entry| {
+        entry.form == Form::Program || ["name", "node", "server", "ETCD_NAME"].contains(&entry.key.as_str())
+    };
+    let names = Vec::from_iter(
+        settings.iter().map(|own| Vec::from_iter(own.iter().filter(is_name).map(|entry| &entry.value))),
+    );
+    let certain = Vec::from_iter(settings.iter().map(|own| {
+        BTreeSet::from_iter(
+            own.iter().filter(|entry| entry.fate.is_none()).map(|entry| (&entry.key, &entry.value)),
+        )
+    }));
+
+    let mut entries = Vec::new();
+    for (at, start) in starts.iter().enumerate() {
+        let is_other_way =
+            |other: &usize| names[*other] == names[at] && starts[*other].branches != start.branches;
+        let other_ways = Vec::from_iter((0..starts.len()).filter(is_other_way));
+        for entry in &settings[at] {
+            // References may stand for the same value.
+            let lacks_it = |other: &&usize| !certain[**other].contains(&(&entry.key, &entry.value));
+            let other = other_ways.iter().find(lacks_it).filter(|_| !entry.value.contains('$'));
+            let condition = other.and_then(|other| {
+                let [own, other] = [&start.branches, &starts[*other].branches];
+                own.iter().chain(other).find(|branch| !own.contains(branch) || !other.contains(branch))
+            });
+            let fate = entry.fate.or(condition.map(|branch| Fate::Conditional(branch.line as usize)));
+            entries.push(Entry { part: at + 1, fate, ..entry.clone() });
         }
     }
     entries
+}
+
+/// The settings in a command that no shell has split, as in a unit or a container. It may hand a script to a
+/// shell, also by the end of an earlier list: then it `follows_shell`.
+pub(super) fn command(words: &[Text], follows_shell: bool) -> Result<Vec<Entry>, Malformed> {
+    let texts = Vec::from_iter(words.iter().map(|word| string(word)));
+    let line = words.iter().flatten().next().map_or(1, |first| first.line);
+    let is_operand = |at: &usize| !texts[*at].starts_with('-');
+    let is_script =
+        follows_shell || texts.first().is_some_and(|first| first.contains([' ', '\n']) && is_operand(&0));
+    let option =
+        if is_script { Some(0) } else { texts.iter().position(|word| launch::introduces_script(word)) };
+
+    // The words after a script are its arguments, and not the server's.
+    if let Some(at) = option.and_then(|option| (option..words.len()).find(is_operand)) {
+        let rest = if texts[at].contains("$@") { &words[at + 1..] } else { &[] };
+        return Ok([script(&words[at])?.0, arguments(rest, line as usize, false)].concat());
+    }
+    Ok(match launch::launch(words, Variables::new(), line) {
+        Some(Launch::Server(start)) => start.settings(),
+        Some(Launch::Script(text, _)) => script(&text)?.0,
+        None => arguments(words, line as usize, false),
+    })
+}
+
+/// The settings in a server's arguments, as Go's package `flag` reads them. etcd takes nothing but flags.
+pub(super) fn arguments(arguments: &[Text], line: usize, is_etcd: bool) -> Vec<Entry> {
+    let mut all = Vec::new();
+    arguments.iter().for_each(|argument| push(&mut all, Word::new(argument, line)));
+
+    let mut found: Vec<Entry> = Vec::new();
+    let mut is_strict = is_etcd;
+    let mut rest = all.iter().peekable();
+    while let Some(word) = rest.next() {
+        let marked =
+            |key, fate| Entry { fate, ..Entry::new(Syntax::Shell, Form::Flag, key, &word.text, word.line) };
+        let name = word.text.split('=').next().unwrap_or_default();
+        let is_flag = name.starts_with('-') && !name.trim_start_matches('-').is_empty();
+
+        // What a variable or a template stands for may be a flag that takes the next word.
+        is_strict &= is_flag || (word.condition.is_none() && !is_unrendered(&word.text));
+        if !is_flag {
+            found.extend(word.text.starts_with('$').then(|| marked(UNKNOWN_ARGUMENTS, None)));
+
+            // A word before all flags may name the program once more, as after an image.
+            let is_stray = is_strict && (!found.is_empty() || word.text.trim().is_empty());
+            found.extend(is_stray.then(|| marked("", Some(STRAY))));
+            continue;
+        }
+        if name.contains(char::is_whitespace) && word.condition.is_none() && !name.contains(['$', '{']) {
+            found.push(marked("", Some(JOINED)));
+            continue;
+        }
+
+        let value =
+            rest.next_if(|next| name == word.text && is_value_of(name.trim_start_matches('-'), &next.text));
+        let text = value.map(|value| value.text.as_str());
+        let fate = word.condition.or(value.and_then(|value| value.condition)).map(Fate::Conditional);
+        let own = match word.text.strip_prefix("-hcl") {
+            // Consul's flag holds a piece of its configuration.
+            Some(rest) => {
+                let piece = text.unwrap_or(rest.trim_start_matches('=')).replace(['{', '}'], " ");
+                entries(&words(&piece, word.line))
+                    .into_iter()
+                    .map(|entry| Entry { form: Form::Flag, ..entry })
+                    .collect()
+            }
+            None => Vec::from_iter(setting(word, text)),
+        };
+        found.extend(own.into_iter().map(|entry| Entry { fate, ..entry }));
+    }
+
+    let mut later = BTreeMap::new();
+    for entry in found.iter_mut().rev() {
+        if !entry.key.is_empty() && !LISTS.iter().any(|word| entry.key.contains(word)) {
+            let overriding = later.get(&entry.key).copied();
+            entry.fate = overriding.or(entry.fate);
+            later.insert(entry.key.clone(), overriding.or(entry.fate).unwrap_or(Fate::Replaced));
+        }
+    }
+    found
 }
 
 /// The servers and settings among words: `--name=value`, `--name value`, `--name` and `NAME=value`.

@@ -27,7 +27,9 @@ pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
                     entries.push(entry(Form::Section, ""));
                     tables.push((key, inner));
                 }
-                DeValue::String(unquoted) => entries.push(entry(Form::Key, unquoted)),
+                DeValue::String(unquoted) => {
+                    entries.push(Entry { is_quoted: true, ..entry(Form::Key, unquoted) })
+                }
                 _ => entries.push(entry(Form::Key, &text[value.span()])),
             }
         }

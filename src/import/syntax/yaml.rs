@@ -1,7 +1,9 @@
 //! YAML: a configuration file, Helm values, a topology of TiUP, or a manifest of Kubernetes or Compose with
 //! flags and variables.
 
+use super::launch::introduces_script;
 use super::shell::{self, ETCD_ARGUMENT};
+use super::tokens;
 use super::{
     COMMAND, Entry, Form, MOST_VALUES, Malformed, Style, Syntax, TOO_MANY, check_depth, check_key,
     frame_below, joined, system_of,
@@ -211,12 +213,14 @@ struct Place {
     key: String,
     part: usize,
     style: Style,
+    /// Whether these are the arguments of a container whose command ends with `sh -c`.
+    follows_shell: bool,
 }
 
 impl Place {
     /// The place of a whole document.
     fn top(part: usize) -> Self {
-        Self { key: String::new(), part, style: Style::Plain }
+        Self { key: String::new(), part, style: Style::Plain, follows_shell: false }
     }
 
     /// Whether this is k3s's `etcd-arg` or `etcd-arg+`.
@@ -229,11 +233,11 @@ impl Place {
     }
 
     fn of_field(&self, name: &str) -> Self {
-        Self { key: joined(&self.key, name), part: self.part, style: Style::Plain }
+        Self { key: joined(&self.key, name), ..Self::top(self.part) }
     }
 
     fn of_item(&self, part: usize) -> Self {
-        Self { key: self.key.clone(), part, style: Style::Plain }
+        Self { key: self.key.clone(), ..Self::top(part) }
     }
 }
 
@@ -363,11 +367,18 @@ impl List {
             items.push(first..self.entries.len());
         }
 
-        // The first container that runs a known system is the server, and the others are its sidecars.
+        // The first container that runs a known system is the server, and the others are its sidecars. One
+        // with peers comes before the rest, since sidecars often have the server's image for its tools.
         let runs_system = |entry: &Entry| entry.form == Form::Program && system_of(&entry.value).is_some();
+        let has_peers = |entry: &Entry| {
+            ["peer", "PEER", "initial-", "INITIAL_", "bootstrap"].iter().any(|word| entry.key.contains(word))
+        };
+        let has = |at: &usize, is_wanted: &dyn Fn(&Entry) -> bool| {
+            self.entries[items[*at].clone()].iter().any(is_wanted)
+        };
         if place.name() == "containers"
             && let Some(server) =
-                items.iter().position(|item| self.entries[item.clone()].iter().any(runs_system))
+                (0..items.len()).filter(|at| has(at, &runs_system)).min_by_key(|at| !has(at, &has_peers))
         {
             items.remove(server);
             for sidecar in items {
@@ -398,14 +409,26 @@ impl List {
             self.spend(own.len(), text.len() + own.len() * frame.len(), line)?;
             words.extend(own);
         }
+        let starts_program = STARTS.contains(&place.name());
+
+        // Compose and Kubernetes write `$$` for a dollar sign.
+        let items = texts.iter().map(|(text, line)| tokens::letters(&text.replace("$$", "$"), *line));
         let entries = if place.holds_etcd_arguments() {
             words.iter().map(|word| shell::etcd_argument(&word.text, word.line)).collect()
+        } else if place.name() == "environment" && node.scalar().is_none() {
+            let pairs = texts.iter().filter_map(|(text, line)| Some((text.split_once('=')?, *line)));
+            pairs
+                .map(|((name, value), line)| Entry::new(Syntax::Shell, Form::Variable, name, value, line))
+                .collect()
+        } else if starts_program && node.scalar().is_none() {
+            shell::command(&Vec::from_iter(items), place.follows_shell)?
+        } else if starts_program && place.key.starts_with("services.") {
+            shell::command(&Vec::from_iter(items.flat_map(|text| tokens::split(&text))), place.follows_shell)?
         } else {
             shell::entries(&words)
         };
 
-        // An item such as `a=URL` in a command is the value of a flag. No variable can be added beside it.
-        let starts_program = STARTS.contains(&place.name());
+        // No variable can be added beside one that a command sets.
         for entry in entries {
             let is_word = starts_program && entry.form == Form::Variable;
             self.entries.push(Entry {
@@ -460,10 +483,24 @@ impl List {
             && fields.iter().all(|(_, value)| is_service(value))
             && fields.iter().filter(|(_, value)| runs_something(value)).count() > 1;
 
+        // Kubernetes has `command` and `args`, and Compose `entrypoint` and `command`.
+        let ends_with_shell = |key: &str| {
+            let texts = fields.iter().find(|(name, _)| *name == key).map(|(_, value)| value.texts());
+            texts.and_then(|texts| texts.last()?.0.split(' ').next_back()).is_some_and(introduces_script)
+        };
+        let after_shell = if ends_with_shell("entrypoint") {
+            Some("command")
+        } else {
+            ends_with_shell("command").then_some("args")
+        };
+
         for (name, value) in fields {
             let is_server = (section == "services" || is_old_compose) && is_service(value);
             let part = if is_server { self.begin_server(value, None) } else { place.part };
-            self.add(value, &Place { part, ..place.of_field(name) })?;
+            self.add(
+                value,
+                &Place { part, follows_shell: after_shell == Some(name), ..place.of_field(name) },
+            )?;
         }
         Ok(())
     }

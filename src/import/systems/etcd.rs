@@ -4,7 +4,7 @@ use super::super::Mistake;
 use super::super::draft::{Field, Server};
 use super::super::release;
 use super::super::settings::{Misspelt, Setting, Settings, Value};
-use super::super::syntax::{Form, Syntax};
+use super::super::syntax::{Form, SOURCE, Syntax, UNKNOWN_ARGUMENTS};
 use super::super::tools::{K3S, Reading};
 use super::time;
 use squall_core::collections::SortedSet;
@@ -215,12 +215,23 @@ fn prefer_own_file(settings: &mut Settings) -> Result<(), Mistake> {
         return Err(settings.mistake(message, "import that file instead"));
     }
 
+    // A command that is known in full shows whether etcd reads the file at all.
+    let may_name_file = |setting: &Setting| {
+        let keys = ["config-file", "environment-file", "env-file", SOURCE, UNKNOWN_ARGUMENTS];
+        keys.iter().any(|key| setting.name.ends_with(key)) || setting.name.contains(".env-from.")
+    };
+    let is_unread = !files.is_empty()
+        && settings.all().any(|setting| setting.begins_command() && setting.entry.value == "etcd")
+        && !settings.with_removed().any(may_name_file);
+
     for setting in settings.all_mut() {
         let is_in_file = is_plain_key(setting) && files.contains(&(setting.part, setting.entry.outer));
         let is_within_section = is_in_file && setting.local.contains('.');
         let is_within_value = setting.entry.outer > 0 && files.contains(&(setting.part, 0));
         let is_flag_or_variable = setting.entry.form.is_flag() || setting.is_variable();
-        setting.ignored = if is_within_section || is_within_value {
+        setting.ignored = if is_unread {
+            is_in_file.then_some("etcd's command names no --config-file")
+        } else if is_within_section || is_within_value {
             Some("etcd reads it only at the top of its file")
         } else if is_flag_or_variable && !files.is_empty() {
             Some("with a configuration file etcd reads no flags or variables")
@@ -229,7 +240,8 @@ fn prefer_own_file(settings: &mut Settings) -> Result<(), Mistake> {
         };
 
         // A flag that begins with `--etcd-` is another program's, so etcd can't refuse it.
-        if is_in_file {
+        if is_in_file && !is_unread {
+            setting.is_typed = true;
             setting.if_misspelt = Misspelt::Ignored;
         } else if setting.entry.form.is_flag() && !setting.last().starts_with("etcd-") {
             setting.if_misspelt = Misspelt::Refused;

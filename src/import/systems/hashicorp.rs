@@ -40,6 +40,11 @@ const VAULT: LatePreVote = LatePreVote {
 pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Refused);
 
+    // Unlike Nomad and Vault it converts no text, by `Parse` in its `agent/config`.
+    for setting in settings.all_mut().filter(|setting| setting.entry.syntax == Syntax::Hcl) {
+        setting.is_typed = true;
+    }
+
     // Consul's own key overrides a tool's.
     let own_key = "performance.raft_multiplier";
     let (key, default) =
