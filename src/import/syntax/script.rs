@@ -132,7 +132,11 @@ fn either(one: Option<&Variable>, other: Option<&Variable>, line: u32) -> Variab
     let is_repeated = string(rests[0]).contains(&string(rests[1]));
     let space = rests[1].first().map(|first| Letter { value: ' ', ..*first });
     let rest = rests[0].iter().chain(space.iter().chain(rests[1]).filter(|_| !is_repeated));
-    value.extend(rest.map(|letter| Letter { condition: letter.condition.or(Some(line)), ..*letter }));
+
+    // If `sh -c` gets the value, a line end of one way must not cut off the other's words.
+    let rest =
+        rest.map(|letter| if letter.value == '\n' { Letter { value: ' ', ..*letter } } else { *letter });
+    value.extend(rest.map(|letter| Letter { condition: letter.condition.or(Some(line)), ..letter }));
     Variable { value: value.into(), exported_if, ..*model }
 }
 
