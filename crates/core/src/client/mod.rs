@@ -180,12 +180,12 @@ impl<'p> Client<'p> {
     }
 
     /// Says whether messages of this client may be duplicated.
-    pub fn whose_frames_repeat(self, frames_repeat: bool) -> Self {
+    pub(crate) fn whose_frames_repeat(self, frames_repeat: bool) -> Self {
         Self { frames_repeat, ..self }
     }
 
     /// Says which nodes may answer reads: nodes 1 to `readable`, or only the leader if `None`.
-    pub fn who_reads_at(self, readable: Option<u32>) -> Self {
+    pub(crate) fn who_reads_at(self, readable: Option<u32>) -> Self {
         Self { readable, ..self }
     }
 
@@ -195,7 +195,7 @@ impl<'p> Client<'p> {
     }
 
     /// Takes the timers set since the last call.
-    pub fn take_timers(&mut self) -> impl Iterator<Item = (Time, Timer)> + '_ {
+    pub(crate) fn take_timers(&mut self) -> impl Iterator<Item = (Time, Timer)> + '_ {
         self.timers.drain(..)
     }
 

@@ -173,7 +173,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     }
 
     /// Removes and returns the entries below this key.
-    pub fn drain_below(&mut self, key: &K) -> std::vec::Drain<'_, (K, V)> {
+    pub(crate) fn drain_below(&mut self, key: &K) -> std::vec::Drain<'_, (K, V)> {
         self.0.drain(..self.count_below(key))
     }
 

@@ -176,7 +176,7 @@ impl<F: Copy> Cpu<F> {
     }
 
     /// Takes the time at which a service that has just begun will end.
-    pub fn take_fresh(&mut self) -> Option<Time> {
+    pub(crate) fn take_fresh(&mut self) -> Option<Time> {
         self.fresh.take()
     }
 
@@ -211,12 +211,12 @@ impl<F: Copy> Cpu<F> {
     }
 
     /// Begins a flush that blocks the server.
-    pub fn begin_flush(&mut self) {
+    pub(crate) fn begin_flush(&mut self) {
         self.flushing = true;
     }
 
     /// Ends that flush.
-    pub fn end_flush(&mut self) {
+    pub(crate) fn end_flush(&mut self) {
         self.flushing = false;
     }
 

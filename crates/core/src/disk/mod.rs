@@ -187,7 +187,7 @@ impl Disk {
     }
 
     /// Writes that the entries from index `from` on are removed.
-    pub fn write_truncation(&mut self, id: WriteId, from: u64) {
+    pub(crate) fn write_truncation(&mut self, id: WriteId, from: u64) {
         self.write(id, TRUNCATE, |image| image.extend_from_slice(&from.to_le_bytes()));
     }
 
@@ -199,7 +199,7 @@ impl Disk {
     }
 
     /// Writes that the entries up to and including `to` are compacted. `hash` becomes that of the log's base.
-    pub fn write_compaction(&mut self, id: WriteId, to: u64, hash: u64) {
+    pub(crate) fn write_compaction(&mut self, id: WriteId, to: u64, hash: u64) {
         self.write(id, COMPACT, |image| {
             image.extend_from_slice(&to.to_le_bytes());
             image.extend_from_slice(&hash.to_le_bytes());
@@ -213,7 +213,7 @@ impl Disk {
 
     /// Writes the commit index. This causes no flush, because nobody waits for it: it becomes durable with
     /// another write.
-    pub fn write_commit(&mut self, commit: Index) {
+    pub(crate) fn write_commit(&mut self, commit: Index) {
         self.record(COMMIT, |image| image.extend_from_slice(&commit.0.to_le_bytes()));
         if self.instant && self.faults.lies == 0 {
             self.durable = self.image.len();
@@ -266,14 +266,14 @@ impl Disk {
 
     /// Whether writes are durable at once, without a flush.
     #[inline]
-    pub fn is_instant(&self) -> bool {
+    pub(crate) fn is_instant(&self) -> bool {
         self.instant
     }
 
     /// Begins a flush if a write waits for one and none is in progress. Returns its latency, for which one
     /// word is drawn.
     #[inline]
-    pub fn begin_flush(&mut self) -> Option<Duration> {
+    pub(crate) fn begin_flush(&mut self) -> Option<Duration> {
         if self.flushing.is_some() || self.waiting.is_empty() {
             return None;
         }
@@ -345,7 +345,7 @@ impl Disk {
     }
 
     /// Sets the latency of flushes to a nanosecond.
-    pub fn quicken(&mut self) {
+    pub(crate) fn quicken(&mut self) {
         (self.latency, self.measured) = (Distribution::Constant(Duration::from_nanos(1)), None);
     }
 
@@ -363,7 +363,7 @@ impl Disk {
     ///
     /// # Panics
     /// If there is no flush.
-    pub fn end_flush(&mut self) -> WriteId {
+    pub(crate) fn end_flush(&mut self) -> WriteId {
         let last = self.flushing.take().expect("no flush is in progress");
         let mut compacts = false;
         while let Some(written) = self.waiting.pop_front_if(|waiting| waiting.id <= last) {
@@ -507,7 +507,7 @@ impl Disk {
     }
 
     /// Ends one stall. Returns whether a flush has to end now that stalls held back.
-    pub fn unstall(&mut self) -> bool {
+    pub(crate) fn unstall(&mut self) -> bool {
         self.faults.stalls -= 1;
         self.update_instant();
         self.faults.stalls == 0 && std::mem::take(&mut self.faults.kept_back)
@@ -519,7 +519,7 @@ impl Disk {
     }
 
     /// Whether a stall holds back the flush that would end now.
-    pub fn keeps_back(&mut self) -> bool {
+    pub(crate) fn keeps_back(&mut self) -> bool {
         self.faults.kept_back |= self.faults.stalls > 0;
         self.faults.kept_back
     }

@@ -133,7 +133,7 @@ impl Operation {
     }
 
     /// Whether it completed without writing.
-    pub fn only_finds(&self) -> bool {
+    pub(crate) fn only_finds(&self) -> bool {
         self.answer().is_some_and(|answer| !answer.written)
     }
 }
@@ -165,7 +165,7 @@ pub fn judge(operations: &[Operation], budget: u64) -> Judgement {
 }
 
 /// The same for a key that initially holds `initial`.
-pub fn judge_from(operations: &[Operation], initial: State, budget: u64) -> Judgement {
+pub(crate) fn judge_from(operations: &[Operation], initial: State, budget: u64) -> Judgement {
     if witness::orders(operations, initial) {
         return Judgement::Linearizable;
     }

@@ -39,7 +39,7 @@ impl Host {
 
     /// Takes the time at which a service that has just begun will end.
     #[cold]
-    pub fn take_service(&mut self) -> Option<Time> {
+    pub(crate) fn take_service(&mut self) -> Option<Time> {
         self.cpu.as_mut()?.take_fresh()
     }
 
@@ -96,7 +96,7 @@ impl Host {
     }
 
     /// Hands the served message to the process, if its service ends now.
-    pub fn end_service<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+    pub(crate) fn end_service<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         let now = wire.now;
         if let Some(served) = self.cpu.as_mut().and_then(|cpu| cpu.end(now)) {
             self.process_served(served, setup, wire);

@@ -205,7 +205,7 @@ impl Host {
 
     /// The term in which its replica leads, if it does.
     #[inline]
-    pub fn leads_in(&self) -> Option<Term> {
+    pub(crate) fn leads_in(&self) -> Option<Term> {
         let status = &self.process.as_ref()?.status;
         (status.role == Role::Leader).then_some(status.term)
     }
@@ -216,7 +216,7 @@ impl Host {
     }
 
     /// Whether it is up and not paused.
-    pub fn is_running(&self) -> bool {
+    pub(crate) fn is_running(&self) -> bool {
         self.process.is_some() && !self.is_paused()
     }
 
@@ -227,7 +227,7 @@ impl Host {
 
     /// Whether a wake is pending at the replica's deadline or before.
     #[inline(always)]
-    pub fn is_armed(&self) -> bool {
+    pub(crate) fn is_armed(&self) -> bool {
         self.armed.is_some_and(|armed| self.due().is_none_or(|due| due >= armed))
     }
 
@@ -237,12 +237,12 @@ impl Host {
     }
 
     /// The record of the step that set the deadline.
-    pub fn deadline_cause(&self) -> Option<RecordId> {
+    pub(crate) fn deadline_cause(&self) -> Option<RecordId> {
         self.deadline_cause
     }
 
     /// Takes the time at which a flush that has just begun will end.
-    pub fn take_flush(&mut self) -> Option<Time> {
+    pub(crate) fn take_flush(&mut self) -> Option<Time> {
         self.flush_due.take()
     }
 
@@ -335,12 +335,12 @@ impl Host {
     }
 
     /// Whether it is down because its disk was full.
-    pub fn is_stopped_by_full_disk(&self) -> bool {
+    pub(crate) fn is_stopped_by_full_disk(&self) -> bool {
         self.stopped_by_full_disk
     }
 
     /// Its disk, for faults.
-    pub fn disk_mut(&mut self) -> &mut Disk {
+    pub(crate) fn disk_mut(&mut self) -> &mut Disk {
         &mut self.disk
     }
 
@@ -362,7 +362,7 @@ impl Host {
 
     /// Sets its wall clock forward by this many nanoseconds, or back if negative. Timers use another clock.
     /// [`Bug::TimersByWallClock`]: they use this one.
-    pub fn put_clock<O: Observer>(&mut self, by_ns: i64, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+    pub(crate) fn put_clock<O: Observer>(&mut self, by_ns: i64, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         self.wall_ahead_ns = self.wall_ahead_ns.saturating_add(by_ns);
         if setup.options.bug == Some(Bug::TimersByWallClock) {
             self.set_clock(self.clock.stepped(by_ns, wire.now));
@@ -404,7 +404,7 @@ impl Host {
 
     /// Takes the messages that arrived during a pause, in order. None if the process was paused again at the
     /// same instant.
-    pub fn take_backlog(&mut self) -> Vec<Slot> {
+    pub(crate) fn take_backlog(&mut self) -> Vec<Slot> {
         if self.is_running() { std::mem::take(&mut self.backlog) } else { Vec::new() }
     }
 
@@ -418,7 +418,7 @@ impl Host {
     }
 
     /// Ends the current flush, unless the disk is stalled.
-    pub fn end_flush<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+    pub(crate) fn end_flush<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         if self.disk.keeps_back() {
             return wire.trace.act(Act::FlushStalled, self.id);
         }
@@ -444,7 +444,7 @@ impl Host {
     }
 
     /// Keeps a message that has arrived for a paused or blocked process.
-    pub fn pile_up(&mut self, slot: Slot) {
+    pub(crate) fn pile_up(&mut self, slot: Slot) {
         self.backlog.push(slot);
         self.has_blocked_backlog |= self.is_blocked();
     }
@@ -505,7 +505,7 @@ impl Host {
     }
 
     /// Removes its circuit breakers.
-    pub fn close_breakers(&mut self) {
+    pub(crate) fn close_breakers(&mut self) {
         self.process.iter_mut().for_each(|process| process.breakers.clear());
     }
 
@@ -574,7 +574,7 @@ impl Host {
     }
 
     /// Its final state, for the last records of a run.
-    pub fn final_record(&self) -> Body {
+    pub(crate) fn final_record(&self) -> Body {
         let state = self.disk.hard_state().unwrap_or_default();
         let mut hard_state = Digest::default();
         hard_state.fold(&[state.term.0, state.vote.map_or(0, |vote| u64::from(vote.0))]);

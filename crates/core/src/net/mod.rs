@@ -167,7 +167,7 @@ impl Network {
 
     /// The link between these two.
     #[inline]
-    pub fn link_id(&self, from: Address, to: Address) -> LinkId {
+    pub(crate) fn link_id(&self, from: Address, to: Address) -> LinkId {
         LinkId(self.place(from, to) as u32)
     }
 
@@ -197,12 +197,12 @@ impl Network {
     }
 
     /// Sets the loss of all links to zero.
-    pub fn lose_nothing(&mut self) {
+    pub(crate) fn lose_nothing(&mut self) {
         self.models.iter_mut().for_each(|model| model.loss = Rate::ZERO);
     }
 
     /// Sets the latency of all links to a nanosecond, and removes limits of bandwidth.
-    pub fn bring_near(&mut self) {
+    pub(crate) fn bring_near(&mut self) {
         for model in &mut self.models {
             (model.latency, model.bandwidth) = (Distribution::Constant(Duration::from_nanos(1)), None);
         }
@@ -211,7 +211,7 @@ impl Network {
     /// The latency of a link without faults and randomness. `None` if [`send`](Self::send) has to decide,
     /// also for the first message on a link.
     #[inline(always)]
-    pub fn send_surely(&mut self, id: LinkId) -> Option<Duration> {
+    pub(crate) fn send_surely(&mut self, id: LinkId) -> Option<Duration> {
         let link = &mut self.links[id.0 as usize];
         match (&self.models[link.model as usize], &mut link.stream) {
             (
@@ -333,7 +333,7 @@ impl Network {
     }
 
     /// Begins a fault that affects the messages on this link.
-    pub fn afflict(&mut self, from: Address, to: Address, fault: FrameFault) {
+    pub(crate) fn afflict(&mut self, from: Address, to: Address, fault: FrameFault) {
         self.link_mut(from, to).faults += 1;
         let id = self.link_id(from, to);
         self.frame_faults.add(id, fault);
@@ -341,7 +341,7 @@ impl Network {
 
     /// Ends a fault that affects the messages on this link. Returns the kept messages that no other fault
     /// needs.
-    pub fn relieve(&mut self, from: Address, to: Address, fault: FrameFault) -> Vec<Slot> {
+    pub(crate) fn relieve(&mut self, from: Address, to: Address, fault: FrameFault) -> Vec<Slot> {
         self.link_mut(from, to).faults -= 1;
         let id = self.link_id(from, to);
         self.frame_faults.remove(id, fault)
@@ -366,7 +366,7 @@ impl Network {
 
     /// Whether the link is clogged.
     #[inline]
-    pub fn is_clogged(&self, id: LinkId) -> bool {
+    pub(crate) fn is_clogged(&self, id: LinkId) -> bool {
         self.links[id.0 as usize].clogs > 0
     }
 
@@ -398,7 +398,7 @@ impl Network {
     }
 
     /// Clogs a link. Clogs add up. Returns whether this is the only one.
-    pub fn clog(&mut self, from: Address, to: Address) -> bool {
+    pub(crate) fn clog(&mut self, from: Address, to: Address) -> bool {
         self.interruptions += 1;
         let link = self.link_mut(from, to);
         link.clogs += 1;
@@ -406,7 +406,7 @@ impl Network {
     }
 
     /// Undoes one clog. If none is left, returns the messages that were held back, in order.
-    pub fn unclog(&mut self, from: Address, to: Address) -> Option<Vec<Slot>> {
+    pub(crate) fn unclog(&mut self, from: Address, to: Address) -> Option<Vec<Slot>> {
         self.interruptions -= 1;
         let link = self.link_mut(from, to);
         link.clogs -= 1;
@@ -426,7 +426,7 @@ impl Network {
     }
 
     /// Stops random loss and duplication on links among these nodes, and between them and clients.
-    pub fn settle_among(&mut self, nodes: NodeSet) {
+    pub(crate) fn settle_among(&mut self, nodes: NodeSet) {
         let calm =
             |model: &plan::Link| plan::Link { loss: Rate::ZERO, duplicate: Rate::ZERO, ..model.clone() };
         let calm: Vec<plan::Link> = self.models.iter().map(calm).collect();
@@ -444,7 +444,7 @@ impl Network {
     }
 
     /// Whether any link between nodes loses or duplicates messages at random.
-    pub fn is_lossy(&self) -> bool {
+    pub(crate) fn is_lossy(&self) -> bool {
         let model = |link: &Link| &self.models[link.model as usize];
         let between = self.links[..self.nodes * self.nodes].iter();
         between.map(model).any(|model| model.loss != Rate::ZERO || model.duplicate != Rate::ZERO)

@@ -75,7 +75,7 @@ impl<O> Wire<'_, O> {
     /// Encodes an answer to the header's call and all earlier ones of its kind. Records name the header's
     /// call only.
     #[cold]
-    pub fn frame_of_several(&mut self, header: &Header, payload: &Payload<'_>) -> Outgoing {
+    pub(crate) fn frame_of_several(&mut self, header: &Header, payload: &Payload<'_>) -> Outgoing {
         let frame = self.frame(&Header { call: and_earlier(header.call), ..*header }, payload);
         self.frames.get_mut(frame.slot).call = header.call;
         Outgoing { call: header.call, ..frame }

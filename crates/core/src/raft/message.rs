@@ -14,11 +14,11 @@ use crate::replica::Content;
 /// The kind number of [`RequestVote`].
 pub const REQUEST_VOTE: u8 = 1;
 /// The kind number of [`RequestVoteReply`].
-pub const REQUEST_VOTE_REPLY: u8 = 2;
+pub(crate) const REQUEST_VOTE_REPLY: u8 = 2;
 /// The kind number of [`AppendEntries`].
 pub const APPEND_ENTRIES: u8 = 3;
 /// The kind number of [`AppendEntriesReply`].
-pub const APPEND_ENTRIES_REPLY: u8 = 4;
+pub(crate) const APPEND_ENTRIES_REPLY: u8 = 4;
 /// The kind number of [`PreVote`].
 pub const PRE_VOTE: u8 = 5;
 /// The kind number of [`PreVoteReply`].
@@ -26,18 +26,18 @@ pub const PRE_VOTE_REPLY: u8 = 6;
 /// The kind number of [`InstallSnapshot`].
 pub const INSTALL_SNAPSHOT: u8 = 7;
 /// The kind number of [`InstallSnapshotReply`].
-pub const INSTALL_SNAPSHOT_REPLY: u8 = 8;
+pub(crate) const INSTALL_SNAPSHOT_REPLY: u8 = 8;
 
 /// The kind number of [`TimeoutNow`].
 pub const TIMEOUT_NOW: u8 = 9;
 /// The kind number of [`Contact`].
-pub const CONTACT: u8 = 10;
+pub(crate) const CONTACT: u8 = 10;
 /// The kind number of [`ContactReply`].
-pub const CONTACT_REPLY: u8 = 11;
+pub(crate) const CONTACT_REPLY: u8 = 11;
 /// The kind number of [`ReadIndex`].
-pub const READ_INDEX: u8 = 12;
+pub(crate) const READ_INDEX: u8 = 12;
 /// The kind number of [`ReadIndexReply`].
-pub const READ_INDEX_REPLY: u8 = 13;
+pub(crate) const READ_INDEX_REPLY: u8 = 13;
 
 /// The longest snapshot that can be sent.
 pub const MAX_SNAPSHOT_BYTES: u32 = 1 << 30;

@@ -79,13 +79,13 @@ impl Breaker {
     }
 
     /// Whether it is open and still cools down.
-    pub fn cools_down(&self, now: Time) -> bool {
+    pub(crate) fn cools_down(&self, now: Time) -> bool {
         matches!(self.state, State::Open { until } if now < until)
     }
 
     /// Whether this call may be made now, because the breaker is closed or the call is a probe. Also returns
     /// the change of state, if any.
-    pub fn may_probe(&mut self, call: CallId, limits: &Limits, now: Time) -> (bool, Option<Change>) {
+    pub(crate) fn may_probe(&mut self, call: CallId, limits: &Limits, now: Time) -> (bool, Option<Change>) {
         let round = |first_probe, succeeded| State::HalfOpen {
             first_probe,
             succeeded,

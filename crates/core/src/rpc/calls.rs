@@ -97,7 +97,7 @@ impl Calls {
 
     /// Removes and returns the open calls that an answer to several stands for, in order.
     #[cold]
-    pub fn answer_several(&mut self, answered: CallId) -> Vec<CallId> {
+    pub(crate) fn answer_several(&mut self, answered: CallId) -> Vec<CallId> {
         let last = CallId(answered.0 & !AND_EARLIER);
         let Some(at) = self.place(last).filter(|_| last != answered) else { return Vec::new() };
         let kind = self.open[at].kind;
@@ -113,7 +113,7 @@ impl Calls {
 
     /// Whether the deadline of the oldest call has passed.
     #[inline]
-    pub fn is_any_late(&self, now: Time) -> bool {
+    pub(crate) fn is_any_late(&self, now: Time) -> bool {
         self.open.front().is_some_and(|oldest| oldest.deadline < now)
     }
 

@@ -19,7 +19,7 @@ use crate::trace::Rejection;
 const MAGIC: u16 = 0x5351;
 const VERSION: u8 = 1;
 /// Length of the header.
-pub const HEADER: usize = 32;
+pub(crate) const HEADER: usize = 32;
 /// Maximum length of a frame that a node or client sends.
 const LONGEST: usize = i32::MAX as usize;
 /// A changed or forged frame beyond this length is rejected unread.
@@ -110,7 +110,7 @@ pub fn decode<'b>(
 /// # Errors
 /// What is wrong with its format.
 #[inline(always)]
-pub fn decode_unverified<'b>(
+pub(crate) fn decode_unverified<'b>(
     bytes: &'b [u8],
     integrity: &Integrity,
 ) -> Result<(Header, &'b [u8]), Rejection> {

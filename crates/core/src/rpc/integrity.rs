@@ -36,7 +36,7 @@ impl Integrity {
 
     /// Length of the tag.
     #[inline(always)]
-    pub const fn tag_len(&self) -> usize {
+    pub(crate) const fn tag_len(&self) -> usize {
         match self {
             Self::Crc32c => 4,
             Self::Unchecked => 0,

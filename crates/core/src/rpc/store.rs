@@ -53,7 +53,7 @@ impl Command {
 }
 
 /// Replaces the content of `buffer` by a command. A value has `value_bytes`, at least [`VALUE_MIN`].
-pub fn encode_command(command: &Command, value_bytes: usize, buffer: &mut Vec<u8>) {
+pub(crate) fn encode_command(command: &Command, value_bytes: usize, buffer: &mut Vec<u8>) {
     buffer.clear();
     match *command {
         Command::Register => buffer.push(REGISTER),
@@ -70,7 +70,7 @@ pub fn encode_command(command: &Command, value_bytes: usize, buffer: &mut Vec<u8
 
 /// Decodes a command and the whole value that it writes, without allocating. `None` if the bytes are invalid.
 #[inline(always)]
-pub fn decode_command(bytes: &[u8]) -> Option<(Command, &[u8])> {
+pub(crate) fn decode_command(bytes: &[u8]) -> Option<(Command, &[u8])> {
     match bytes {
         [REGISTER] => Some((Command::Register, &[])),
         [IN_SESSION, ..] => {
@@ -133,7 +133,7 @@ pub fn decode_operation(bytes: &[u8]) -> Option<(Operation, &[u8])> {
 
 /// The number at the beginning of a value, which makes it unique.
 #[inline]
-pub fn value_id(value: &[u8]) -> Option<u64> {
+pub(crate) fn value_id(value: &[u8]) -> Option<u64> {
     value.first_chunk().map(|id| u64::from_le_bytes(*id))
 }
 
@@ -160,7 +160,7 @@ pub enum Reply {
 }
 
 /// Replaces the content of `buffer` by a reply.
-pub fn encode_reply(reply: &Reply, buffer: &mut Vec<u8>) {
+pub(crate) fn encode_reply(reply: &Reply, buffer: &mut Vec<u8>) {
     buffer.clear();
     match *reply {
         Reply::Applied(Outcome::Done { previous, previous_index, written }) => {

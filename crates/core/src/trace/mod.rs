@@ -191,7 +191,7 @@ impl<O: Observer> Trace<O> {
 
     /// [`event`](Self::event), in place.
     #[inline(always)]
-    pub fn event_in_place(
+    pub(crate) fn event_in_place(
         &mut self,
         time: Time,
         node: Address,
@@ -221,7 +221,7 @@ impl<O: Observer> Trace<O> {
 
     /// [`effect`](Self::effect), in place.
     #[inline(always)]
-    pub fn effect_in_place(&mut self, node: Address, body: Body) -> RecordId {
+    pub(crate) fn effect_in_place(&mut self, node: Address, body: Body) -> RecordId {
         self.push(node, self.current, body)
     }
 
@@ -236,7 +236,7 @@ impl<O: Observer> Trace<O> {
 
     /// [`because`](Self::because), in place.
     #[inline(always)]
-    pub fn because_in_place(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
+    pub(crate) fn because_in_place(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
         self.push(node, cause, body)
     }
 

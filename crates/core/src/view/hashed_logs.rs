@@ -60,7 +60,7 @@ impl HashedLogs {
     }
 
     /// The entry at this index of a node's log.
-    pub fn entry_at(&self, node: NodeId, index: Index) -> Option<ChainedEntry> {
+    pub(crate) fn entry_at(&self, node: NodeId, index: Index) -> Option<ChainedEntry> {
         let last = self.ends(node).log;
         let distance = usize::try_from(last.index.0.checked_sub(index.0)?).ok()?;
         self.back_from(last).nth(distance).map(|(_, entry)| entry)

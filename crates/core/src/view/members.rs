@@ -127,7 +127,7 @@ impl NamedMembers {
 
     /// The members that the entries of a node's log name after those that it goes by and after its snapshot,
     /// in order.
-    pub fn ahead_of(&self, node: &Node) -> impl Iterator<Item = (Index, Members)> {
+    pub(crate) fn ahead_of(&self, node: &Node) -> impl Iterator<Item = (Index, Members)> {
         let first = node.process.members_index.max(node.memory.snapshot).next();
         self.written
             .range((first, Term::ZERO)..)

@@ -11,7 +11,7 @@ use crate::trace::{Body, CorruptionKind, Observer};
 impl<O: Observer> World<'_, O> {
     /// Uses tags so short that some corrupted messages pass.
     #[cfg(test)]
-    pub fn weaken_tags(&mut self) {
+    pub(crate) fn weaken_tags(&mut self) {
         self.frames.integrity = crate::rpc::Integrity::Weak;
     }
 

@@ -194,7 +194,7 @@ impl Metrics {
     }
 
     /// When an altered or forged message was first accepted.
-    pub fn first_believed(&self) -> Believed {
+    pub(crate) fn first_believed(&self) -> Believed {
         self.first_believed
     }
 

@@ -103,7 +103,7 @@ impl Table {
     }
 
     /// What the file as it is written needs next: its own seed, and then at most `most` from the `first` on.
-    pub fn next_runs_as_written(&self, testbed: &Testbed, first: u64, most: u64) -> Vec<RunRequest> {
+    pub(crate) fn next_runs_as_written(&self, testbed: &Testbed, first: u64, most: u64) -> Vec<RunRequest> {
         let runs = Vec::from_iter(self.as_written.iter().map(|(_, run)| run));
         let cost = runs.iter().map(|run| run.cost).fold(0, u64::saturating_add);
         if !testbed.is_asked(RowId::AsWritten) || cost > EVENTS_AS_WRITTEN || !is_in_doubt(&runs) {

@@ -113,7 +113,7 @@ impl Failures {
 
     /// Whether they decide nothing, pass or fail. A graver verdict holds for any capacity, and so do some
     /// demands.
-    pub fn only_inform(&self) -> bool {
+    pub(crate) fn only_inform(&self) -> bool {
         self.is_assumed
             && self.verdict <= RunVerdict::Expectation
             && self.missed.iter().all(|missed| missed.demand.depends_on_capacity())

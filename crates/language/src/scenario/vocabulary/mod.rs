@@ -46,7 +46,7 @@ impl Language {
     }
 
     /// The sections that only this language has.
-    pub fn own_sections(self) -> impl Iterator<Item = &'static Section> {
+    pub(crate) fn own_sections(self) -> impl Iterator<Item = &'static Section> {
         let is_own = move |section: &&Section| {
             self == Self::Scenario || !Self::Scenario.sections().any(|other| other.entries == section.entries)
         };
