@@ -94,8 +94,12 @@ impl Plan {
     }
 
     /// The settings of all nodes, by number.
+    #[inline]
     pub fn machines(&self) -> impl Iterator<Item = Machine> {
-        (1..=self.cluster.nodes()).map(|id| self.machine(NodeId(id)))
+        (1..=self.cluster.nodes()).map(
+            #[inline(always)]
+            |id| self.machine(NodeId(id)),
+        )
     }
 
     /// Whether the minimum election timeouts of nodes differ. A lease may then outlast the promises that it

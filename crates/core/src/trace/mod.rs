@@ -236,7 +236,12 @@ impl<O: Observer> Trace<O> {
 
     /// [`because`](Self::because), in place.
     #[inline(always)]
-    pub(crate) fn because_in_place(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
+    pub(crate) fn because_in_place(
+        &mut self,
+        node: Address,
+        cause: Option<RecordId>,
+        body: Body,
+    ) -> RecordId {
         self.push(node, cause, body)
     }
 
