@@ -59,6 +59,29 @@ fn first_wrong_step(plan: &Plan) -> Option<String> {
     inquirer.1.wrong_steps().next().map(|mistake| format!("{}: {}", mistake.step, mistake.what))
 }
 
+#[test]
+fn an_inquiry_keeps_few_steps_however_many_are_wrong() {
+    let text = r#"(format: 1, name: "hasty", duration: "2s", clients: (count: 2, arrival: OpenLoop(rate: 1000)),
+        cluster: (voters: 3, disk: (flush: Constant("15ms")), bug: AckBeforeFlush))"#;
+    let (plan, _) = squall_language::scenario::read(text).expect("a scenario");
+    let inquire = |narrow: fn(Inquiry) -> Inquiry| {
+        let mut judges = Judges::new(&plan);
+        let inquiry = narrow(Inquiry::new(judges.checkers_mut()));
+        let mut inquirer = Inquirer(judges, inquiry);
+        run(&plan, plan.seed, &mut inquirer);
+        inquirer.1
+    };
+
+    let wide = inquire(|inquiry| inquiry);
+    assert!(wide.has_overflowed() && wide.wrong_steps().count() <= 1_000);
+
+    // Without a violation the latest step is the closest, and the first inquiry had no room for it.
+    let narrow = inquire(|inquiry| inquiry.about(None, Vec::new()));
+    assert!(!narrow.has_overflowed() && narrow.wrong_steps().count() < 10);
+    let decisive = |inquiry: &Inquiry| inquiry.decisive(None, &[]).expect("a wrong step").0.step;
+    assert!(decisive(&narrow) > decisive(&wide));
+}
+
 /// These scenarios bring out the planted bugs, so they are where a right step looks most like a wrong one.
 #[test]
 fn correct_raft_raises_no_doubt() {

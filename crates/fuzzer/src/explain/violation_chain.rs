@@ -18,6 +18,10 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Maximum number of broken rules that get a chain.
 const TOLD: usize = 3;
 
+/// A rule that breaks more than this many records after the first gets no chain. It would take memory for
+/// every record up to there, and show only a late consequence.
+const FARTHEST: u64 = 200_000;
+
 /// A broken rule, with the shortest chain of records that leads from a fault to it, and the evidence of its
 /// mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,7 +62,7 @@ pub struct Decisive {
 /// The rules that a run broke.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct BrokenRules {
-    /// Those that were broken first, at most three, each with what broke it first.
+    /// Those that were broken first, at most three and close together, each with what broke it first.
     pub told: Vec<BrokenRule>,
     /// The names of the others, in the order in which they were broken.
     pub more: Vec<&'static str>,
@@ -75,9 +79,13 @@ pub fn broken_rules(plan: &Plan, report: &Report) -> BrokenRules {
     violated.sort_shared_by_key(|(_, violation)| violation.record.0.get());
 
     // Chains cost runs, so only the rules that broke first get one.
+    let unexcused =
+        |name: &str| report.checks.iter().any(|it| it.name == name && report.excuse(it).is_none());
+    let first = violated.iter().find(|(check, _)| unexcused(check)).or(violated.first());
+    let farthest = first.map_or(0, |(_, violation)| violation.record.0.get() + FARTHEST);
     let mut rules = BrokenRules::default();
     for (place, (check, violation)) in violated.into_iter().enumerate() {
-        if place < TOLD {
+        if place < TOLD && violation.record.0.get() <= farthest {
             rules.told.extend(chained(plan, check, violation));
         } else {
             rules.more.push(check);
@@ -118,12 +126,13 @@ fn panicked_over(broken: &BrokenRule) -> Option<(RecordId, Wrong)> {
 
 /// The facts of a violation of the rule `check`; none for a run that broke off. Takes one more run.
 pub fn mistake_of(plan: &Plan, check: &str, violation: &Violation) -> Option<Mistake> {
-    Examiners::after_run(plan, violation).judges.checkers_mut().mistake(check)
+    Examiners::new(plan, violation).after_run(plan).judges.checkers_mut().mistake(check)
 }
 
 /// Runs a plan again. Returns the shortest chain to a violation, and the [decisive step](Inquiry::decisive).
 fn examined(plan: &Plan, check: &str, violation: &Violation) -> Option<(Chain, Option<(Mistake, bool)>)> {
-    let Examiners { mut trail, mut judges, inquiry, ballots, .. } = Examiners::after_run(plan, violation);
+    let Examiners { mut trail, mut judges, mut inquiry, ballots, .. } =
+        Examiners::new(plan, violation).after_run(plan);
     let mistake = judges.checkers_mut().mistake(check);
 
     // Only a contract hands over its models with the violation itself.
@@ -132,6 +141,13 @@ fn examined(plan: &Plan, check: &str, violation: &Violation) -> Option<(Chain, O
     trail.rest_on(&history.filter_map(|event| event.record).collect::<Vec<_>>());
 
     let mut chain = trail.chain()?;
+    drop((trail, judges));
+
+    if inquiry.has_overflowed() {
+        let mut again = Examiners::new(plan, violation);
+        again.inquiry = again.inquiry.about(mistake.clone(), chain.records.clone());
+        inquiry = again.after_run(plan).inquiry;
+    }
     let mut step = inquiry.decisive(mistake.as_ref(), &chain.records);
     if let Some((step, _)) = step.as_mut().filter(|_| !models.is_empty()) {
         step.models = models.to_vec();
@@ -175,16 +191,17 @@ struct Examiners {
 }
 
 impl Examiners {
-    fn after_run(plan: &Plan, violation: &Violation) -> Self {
+    fn new(plan: &Plan, violation: &Violation) -> Self {
         let mut judges = Judges::new(plan).without_causes();
         let inquiry = Inquiry::new(judges.checkers_mut());
         let (trail, target) = (Trail::of(violation.record), Some(violation.record));
-        let mut examiners =
-            Self { trail, judges, inquiry, ballots: Ballots::default(), target, is_done: false };
+        Self { trail, judges, inquiry, ballots: Ballots::default(), target, is_done: false }
+    }
 
+    fn after_run(mut self, plan: &Plan) -> Self {
         // Where a replica panics, the records up to there are what counts.
-        let _ = Run::new(plan).watch(&mut examiners);
-        examiners
+        let _ = Run::new(plan).watch(&mut self);
+        self
     }
 }
 
