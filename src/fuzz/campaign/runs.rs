@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 /// sleeps accuses nobody.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// How long a run may go on after the time of the campaign is over.
+/// How long a run may go on after the time of the campaign is over, unless it has failed.
 const GRACE: Duration = Duration::from_secs(3);
 
 /// A run hangs if it has handled no event for this long. Once the time is over, the shorter silence counts.
@@ -51,11 +51,18 @@ pub(crate) enum NoRun {
     Hangs(u64),
 }
 
+/// A run that is being made.
+struct UnderWay {
+    pulse: Pulse,
+    /// Whether it is known to fail. No limit of time gives up such a run.
+    has_failed: bool,
+}
+
 /// The runs of a campaign. Those under way are given up once this is dropped.
 pub(crate) struct Runs {
     results: Receiver<NewRun>,
     /// The runs under way, by seed.
-    under_way: Arc<Mutex<BTreeMap<u64, Pulse>>>,
+    under_way: Arc<Mutex<BTreeMap<u64, UnderWay>>>,
     thread: Option<JoinHandle<()>>,
     began: Instant,
     /// The runs go on for as long as this lives.
@@ -76,9 +83,16 @@ impl Runs {
         let wanted = Arc::downgrade(&interest);
         let pulses = Arc::clone(&under_way);
         let work = move |hunter: &mut Hunter<'_>, seed| {
-            pulses.lock().expect("no holder panics").insert(seed, Pulse::of_this_thread());
+            let note = |has_failed| {
+                let run = UnderWay { pulse: Pulse::of_this_thread(), has_failed };
+                pulses.lock().expect("no holder panics").insert(seed, run);
+            };
+            note(false);
             let wanted = wanted.clone();
-            let run = abandoning_when(move || wanted.strong_count() == 0, || make_run(hunter, seed));
+            let run = abandoning_when(
+                move || wanted.strong_count() == 0,
+                || make_run(hunter, seed, &|| note(true)),
+            );
             pulses.lock().expect("no holder panics").remove(&seed);
             run
         };
@@ -117,7 +131,7 @@ impl Runs {
             }
 
             let longest_silence = if overtime.is_zero() { SILENCE } else { LAST_SILENCE };
-            let is_given_up = silence.is_zero() && overtime >= GRACE;
+            let is_given_up = silence.is_zero() && overtime >= GRACE && !self.awaits_failure();
 
             // Only the time before the end counts, or every run that is given up would outlast a short hunt.
             let has_taken_most = waited - overtime > spent_on_earlier_runs;
@@ -133,7 +147,13 @@ impl Runs {
     /// The lowest seed under way, and the pulse of its run.
     fn awaited(&self) -> Option<(u64, u64)> {
         let under_way = self.under_way.lock().expect("no holder panics");
-        under_way.first_key_value().map(|(seed, pulse)| (*seed, pulse.read()))
+        under_way.first_key_value().map(|(seed, run)| (*seed, run.pulse.read()))
+    }
+
+    /// Whether the run of that seed is known to fail.
+    fn awaits_failure(&self) -> bool {
+        let under_way = self.under_way.lock().expect("no holder panics");
+        under_way.first_key_value().is_some_and(|(_, run)| run.has_failed)
     }
 
     /// Passes on a panic of Squall itself, which must not look like the end of the seeds.
@@ -146,9 +166,10 @@ impl Runs {
 }
 
 #[expect(clippy::disallowed_methods, reason = "no record sees the clock")]
-fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
+fn make_run(hunter: &mut Hunter<'_>, seed: u64, has_failed: &dyn Fn()) -> NewRun {
     let began = Instant::now();
-    let RandomRun { plan, assessment, left_out, coverage, effects, unjudged, .. } = hunter.run(seed);
+    let RandomRun { plan, assessment, left_out, coverage, effects, unjudged, .. } =
+        hunter.run_announcing(seed, has_failed);
     let took = began.elapsed();
 
     // Coverage has each fault that began, but a hunt has tested only those that took effect.

@@ -180,5 +180,5 @@ fn run_cheaply(plan: &Plan, has_coverage: bool) -> (Assessment, Vec<Point>) {
 }
 
 fn judges(plan: &Plan) -> Judges {
-    Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan))
+    Judges::new(plan).stopping_at_violation(cut_short::stops_at_once(plan))
 }

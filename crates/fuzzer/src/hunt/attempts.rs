@@ -76,7 +76,7 @@ impl FirstAttempt {
     fn brief(hunt: &Hunt<'_>, plan: Plan, recovery: Recovery, teaches: bool) -> Self {
         let mut scout = Scout::new(&plan, judges(&plan), coverage(hunt, &plan));
         scout.situations = teaches.then(|| Situations::new(&plan));
-        let gauges_floods = hunt.events.is_none() && cut_short::applies_to(&plan);
+        let gauges_floods = hunt.events.is_none() && cut_short::stops_at_once(&plan);
         scout.flood_gauge = gauges_floods.then(|| FloodGauge::new(&plan));
         let ended = Run::new(&plan).watch(&mut scout);
         let is_flooded = scout.has_seen_flood();
@@ -93,6 +93,8 @@ impl FirstAttempt {
         let has_violation =
             assessment.verdict == RunVerdict::Safety && judged.judges.first_violation().is_some();
         let doubt = match Failure::of(&assessment) {
+            // It has gone on for long enough to show what follows.
+            _ if judged.judges.is_out_of_patience() => None,
             _ if judged.judges.accuse() => Some(Doubt::BrokenRule { after: assessment.simulated }),
             Some(failure) if has_violation => Some(Doubt::BrokenRule { after: failure.at.since(Time::ZERO) }),
             _ if is_flooded => Some(Doubt::Flood),
@@ -132,7 +134,7 @@ impl FirstAttempt {
 
 /// Repeats a run that has broken a rule after this time. Its recovery does not matter then, and is left out.
 fn without_recovery(hunt: &Hunt<'_>, first: RandomRun, after: Duration) -> RandomRun {
-    if cut_short::applies_to(&first.plan) {
+    if cut_short::stops_at_once(&first.plan) {
         return first;
     }
 
@@ -183,7 +185,7 @@ fn run_whole_for_probes(hunt: &Hunt<'_>, plan: Plan) -> (RandomRun, Probes) {
 }
 
 fn judges(plan: &Plan) -> Judges {
-    Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan)).without_causes()
+    cut_short::judges(plan).without_causes()
 }
 
 fn coverage(hunt: &Hunt<'_>, plan: &Plan) -> Option<Coverage> {

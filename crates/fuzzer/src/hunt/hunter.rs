@@ -12,11 +12,13 @@ use super::unjudged::Unjudged;
 use crate::draw::plan::{left_out, with_transport};
 use crate::learn::learner::{Choice, Learner, Strategy};
 use crate::liveness_bounds::probes::Probes;
-use crate::run::cut_short;
 use crate::run::pool::{in_order, in_turns};
+use crate::run::{cut_short, repeat};
 use crate::shrink::signature::Failure;
 use crate::{demands, duties};
 use squall_core::plan::{Implementation, Plan};
+use squall_core::time::Time;
+use squall_judges::report::RunVerdict;
 use squall_language::adapters::Unexpressed;
 use std::ops::ControlFlow;
 
@@ -44,6 +46,17 @@ impl Hunter<'_> {
     /// The stages are: draw, run, probe, duty, record. A probe or a duty that fails takes the place of the
     /// drawn run, and a run that has failed gets neither.
     pub fn run(&mut self, seed: u64) -> RandomRun {
+        self.run_announcing(seed, &|| {})
+    }
+
+    /// [`run`](Self::run), which calls `has_failed` as soon as it knows of a broken rule or a panic. It may
+    /// then need further runs to write the failure down.
+    pub fn run_announcing(&mut self, seed: u64, has_failed: &dyn Fn()) -> RandomRun {
+        let announce = |run: &RandomRun| {
+            if matches!(run.assessment.verdict, RunVerdict::Safety | RunVerdict::Panicked) {
+                has_failed();
+            }
+        };
         let mut learner = self.learner_before(seed);
         let hunt = &self.hunt;
 
@@ -51,6 +64,7 @@ impl Hunter<'_> {
 
         let first = attempt(hunt, plan, length, learner.as_mut().zip(choice));
         self.learned = learner.map(|learner| (learner, seed));
+        announce(&first.run);
         let (mut run, probes) = first.conclude(hunt);
 
         if let Some(probes) = probes {
@@ -59,6 +73,7 @@ impl Hunter<'_> {
         if Hunt::has_duty(seed) {
             test_duty(hunt, &mut run, seed);
         }
+        announce(&run);
         record(hunt, RandomRun { left_out, ..run })
     }
 
@@ -149,7 +164,7 @@ fn draw(hunt: &Hunt<'_>, seed: u64, learner: Option<&mut Learner>) -> Draft {
     // A user's software may take dozens of times as long for an event as Squall's Raft, above all as a
     // module. So most of its runs leave out the calm after their recovery.
     let implementation = plan.cluster.implementation;
-    let length = if implementation.is_guest() && turn.is_none() || cut_short::applies_to(&plan) {
+    let length = if implementation.is_guest() && turn.is_none() || cut_short::stops_at_once(&plan) {
         Length::Brief { owes_service: turn.is_some() }
     } else {
         Length::Whole { is_probed: implementation != Implementation::Squall || turn.is_some() }
@@ -219,11 +234,14 @@ fn test_duty(hunt: &Hunt<'_>, run: &mut RandomRun, seed: u64) {
 fn record(hunt: &Hunt<'_>, mut run: RandomRun) -> RandomRun {
     demands::state_failed(&mut run.plan, &run.assessment);
 
-    if cut_short::applies_to(&run.plan)
+    if run.is_stopped
         && let Some(failure) =
             Failure::of(&run.assessment).filter(|failure| failure.signature.rule().is_some())
     {
-        (run.plan, run.assessment) = cut_short::finding(&run.plan, &failure);
+        let (plan, mut assessment) =
+            cut_short::finding(&run.plan, &failure, Time::ZERO + run.assessment.simulated);
+        repeat::keep_own_violation(run.assessment, &mut assessment);
+        (run.plan, run.assessment) = (plan, assessment);
     }
 
     // A scenario names the usual limit of events only if it fails by that.

@@ -1,6 +1,7 @@
 //! What a hunt finds out with one seed.
 
 use super::unjudged::Unjudged;
+use crate::run::cut_short;
 use squall_core::plan::Plan;
 use squall_judges::report::{Assessment, Coverage, Feature, Judges, Point};
 use squall_language::adapters::Unexpressed;
@@ -21,6 +22,8 @@ pub struct RandomRun {
     pub effects: Vec<Point>,
     /// The checks whose premises did not hold.
     pub unjudged: Vec<Unjudged>,
+    /// Whether it may have been stopped after a broken rule, so that its plan has yet to be cut short.
+    pub(super) is_stopped: bool,
 }
 
 impl RandomRun {
@@ -33,6 +36,7 @@ impl RandomRun {
     ) -> Self {
         let effects = Feature::points_of(&plan, judges, &assessment);
         let unjudged = Unjudged::by(judges, &plan);
-        Self { plan, assessment, left_out: Vec::new(), coverage, effects, unjudged }
+        let is_stopped = cut_short::has_stopped(judges, &plan);
+        Self { plan, assessment, left_out: Vec::new(), coverage, effects, unjudged, is_stopped }
     }
 }

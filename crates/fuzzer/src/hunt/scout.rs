@@ -69,7 +69,7 @@ impl Scout {
             all_catch_up,
             goal: None,
             has_recovered: false,
-            is_impatient: cut_short::applies_to(plan),
+            is_impatient: cut_short::stops_at_once(plan),
         }
     }
 

@@ -1,8 +1,11 @@
-//! Ends the random runs of a process at their first broken rule.
+//! Ends a random run soon after its first broken rule.
 //!
-//! Other findings go on for some seconds, to show what follows from the broken rule. But a step of a process
-//! takes hundreds of times as long, and broken software often floods its peers. The rest of one run could
-//! take minutes then, and again for each report on it.
+//! The rest of the run may be hours long, and would be simulated again for each report on it. So a run is
+//! stopped once it has used up its patience, and its finding is the beginning of that run as a scenario. Most
+//! runs end earlier by themselves, and stay whole.
+//!
+//! A process gets no patience. Its steps take hundreds of times as long, and broken software often floods its
+//! peers.
 
 use super::findings::statable;
 use super::one::Run;
@@ -11,32 +14,53 @@ use crate::shrink::remove::{drop_events_after_end, drop_recovery};
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::Assessment;
+use squall_judges::report::{Assessment, Judges};
 use squall_language::adapters::command_in;
 
-/// How long a finding goes on after its failure.
-const AFTERMATH: Duration = Duration::from_millis(1);
+/// The number of records that may follow a broken rule. A user's software takes longer for each.
+const PATIENCE: u64 = 200_000;
+const PATIENCE_WITH_GUEST: u64 = 50_000;
 
-/// Whether the runs of this plan stop at a broken rule. Their assessments are no findings before [`finding`].
-pub(crate) fn applies_to(plan: &Plan) -> bool {
+/// How long a finding goes on after its failure, to show what follows from that.
+const AFTERMATH: Duration = Duration::from_secs(2);
+const LEAST_AFTERMATH: Duration = Duration::from_millis(1);
+
+/// Whether the runs of this plan stop right at a broken rule.
+pub(crate) fn stops_at_once(plan: &Plan) -> bool {
     command_in(plan.cluster.implementation.name()).is_some()
 }
 
-/// A scenario that ends just after the plan has broken a rule, with its assessment.
-pub(crate) fn finding(plan: &Plan, failure: &Failure) -> (Plan, Assessment) {
+/// Judges that stop a run of this plan soon after a broken rule. The assessment of a run that they
+/// [have stopped](has_stopped) is no finding before [`finding`].
+pub(crate) fn judges(plan: &Plan) -> Judges {
+    let patience = if plan.cluster.implementation.is_guest() { PATIENCE_WITH_GUEST } else { PATIENCE };
+    Judges::new(plan).stopping_at_violation(stops_at_once(plan)).with_patience(plan, patience)
+}
+
+/// Whether these judges may have stopped a run of this plan that has broken a rule.
+pub(crate) fn has_stopped(judges: &Judges, plan: &Plan) -> bool {
+    judges.is_out_of_patience() || stops_at_once(plan)
+}
+
+/// A scenario that ends soon after the plan has broken a rule, with its assessment. The run that showed the
+/// `failure` was stopped at the time `stopped`.
+pub(crate) fn finding(plan: &Plan, failure: &Failure, stopped: Time) -> (Plan, Assessment) {
     let with_report = |plan: Plan| {
         let assessment = Run::new(&plan).judge().assess();
         (plan, assessment)
     };
-    let short = script_until(plan, failure.at + AFTERMATH).map(with_report);
+    let until = |end: Time| script_until(plan, end + LEAST_AFTERMATH).map(with_report);
+    let signature = |(_, assessment): &(Plan, Assessment)| Failure::of(assessment).map(|it| it.signature);
 
-    // Some rules are judged later than the time that they name, and need the whole run. But the short one may
-    // fail by another rule, since harm in its aftermath outweighs a wrong step.
-    let breaks_rule = |(_, assessment): &(Plan, Assessment)| {
-        Failure::of(assessment).is_some_and(|it| it.signature.rule().is_some())
-    };
-    short
-        .filter(breaks_rule)
+    let soon = if stops_at_once(plan) { failure.at } else { stopped.min(failure.at + AFTERMATH) };
+    let is_the_same = |short: &(Plan, Assessment)| signature(short).as_ref() == Some(&failure.signature);
+
+    // Some rules are judged later than the time that they name, and need more of the run. But the short one
+    // may fail by another rule, since harm in its aftermath outweighs a wrong step.
+    let breaks_rule = |short: &(Plan, Assessment)| signature(short).is_some_and(|it| it.rule().is_some());
+    until(soon)
+        .filter(|short| is_the_same(short) || stops_at_once(plan) && breaks_rule(short))
+        .or_else(|| until(stopped).filter(breaks_rule))
         .unwrap_or_else(|| with_report(Plan { expectations: Vec::new(), ..plan.clone() }))
 }
 

@@ -9,7 +9,7 @@ use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
 use crate::measure::service::Account;
 use squall_core::check::mistake::{ModelState, Wrong};
-use squall_core::check::{Check, Checkers, Property};
+use squall_core::check::{Check, Checkers, Property, Verdict};
 use squall_core::collections::SortedSet;
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::plan::{Action, Expectation, Implementation, Plan};
@@ -34,9 +34,21 @@ pub struct Judges {
     /// Whether the plan expects or may waive a violation. If so, the rest of the run counts too.
     excuses_violations: bool,
     stops_at_violation: bool,
+    /// None if a run that has failed goes on to its end.
+    patience: Option<Box<Patience>>,
+    is_out_of_patience: bool,
     keeps_hindrances: bool,
     /// The calls that led to the first panic for which the software has named them.
     pub(super) traceback: Option<String>,
+}
+
+/// How long a run may go on after it has failed.
+#[derive(Clone, Debug)]
+struct Patience {
+    /// The number of records after the first violation.
+    records: u64,
+    /// The plan, if it may waive that violation.
+    waiving: Option<Plan>,
 }
 
 impl Judges {
@@ -73,6 +85,8 @@ impl Judges {
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
+            patience: None,
+            is_out_of_patience: false,
             keeps_hindrances: true,
             traceback: None,
         }
@@ -82,6 +96,50 @@ impl Judges {
     /// one.
     pub fn stopping_at_violation(self, stops: bool) -> Self {
         Self { stops_at_violation: stops, ..self }
+    }
+
+    /// Stops a run of this plan that is certain to fail, once about this many records have followed its first
+    /// violation. A wrong step counts as one, and a waived violation does not.
+    pub fn with_patience(self, plan: &Plan, records: u64) -> Self {
+        if plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_))) {
+            return self;
+        }
+        let waiving = self.excuses_violations.then(|| plan.clone());
+        Self { patience: Some(Box::new(Patience { records, waiving })), ..self }
+    }
+
+    /// Whether the run was stopped because the [patience](Self::with_patience) was over.
+    pub const fn is_out_of_patience(&self) -> bool {
+        self.is_out_of_patience
+    }
+
+    /// Decides whether a run that has come to this record has gone on for too long after the `first`
+    /// violation.
+    #[cold]
+    fn test_patience(&mut self, first: RecordId, now: RecordId) {
+        let since = now.0.get().saturating_sub(first.0.get());
+        let Some(mut patience) = self.patience.take_if(|patience| since >= patience.records) else { return };
+        self.is_out_of_patience =
+            patience.waiving.as_ref().is_none_or(|plan| self.has_unwaived_violation(plan));
+
+        // Waivers take time to work out, so the looks become rarer.
+        patience.records += patience.records / 2;
+        self.patience = Some(patience);
+    }
+
+    /// Whether a rule was broken that no fault has waived, and that no later one can.
+    fn has_unwaived_violation(&self, plan: &Plan) -> bool {
+        let metrics = &self.metrics;
+        let waivers =
+            waivers::waivers(plan, &metrics.faults(), metrics.first_believed(), metrics.clocks.apart());
+        let is_final = |check: &Check| {
+            matches!(check.verdict, Verdict::Violated(_))
+                && check.name != Property::AcknowledgedWrites.name()
+                && !waivers.iter().any(|waiver| waiver.covers(check))
+        };
+
+        // A wrong step counts only in a run without violations, and a waived one may still follow.
+        self.violations() > 0 && self.verdicts().iter().any(is_final)
     }
 
     /// Leaves out the causes of outages and of failed elections. No verdict depends on them.
@@ -243,6 +301,13 @@ impl Observer for Judges {
         {
             promised.observe(&record.apart(), &mut self.checkers);
         }
+
+        // Timers are frequent enough for this, and the other records stay cheap.
+        if matches!(record.body, Body::Woke)
+            && let Some(first) = self.first_violation()
+        {
+            self.test_patience(first, record.id);
+        }
     }
 
     #[inline(always)]
@@ -282,6 +347,6 @@ impl Observer for Judges {
 
     #[inline(always)]
     fn is_done(&self) -> bool {
-        self.stops_at_violation && self.violations() > 0 && !self.excuses_violations
+        self.is_out_of_patience || self.stops_at_violation && self.accuse()
     }
 }
