@@ -11,7 +11,7 @@ use super::{Failure, Output, Status};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::results_file::ResultsReader;
 use crate::fuzz::campaign::{
-    Campaign, Findings, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
+    Campaign, Findings, Folder, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
 use crate::fuzz::failure_modes::{TableReport, follow_up, run_as_written};
@@ -321,7 +321,7 @@ fn report(
     let lacking = campaign.missing_seeds();
     let mut findings = Findings::new(campaign, profile, Plans::new());
     if let Some(out) = &arguments.out {
-        findings.write(out, &output.files, u64::MAX)?;
+        findings.write(&mut Folder::new(out, &output.files), u64::MAX)?;
         write_file(&out.join(PAGE), &findings.page()?)?;
     }
     let form = if arguments.printed.is_json() { Form::Json } else { Form::Text };

@@ -32,6 +32,7 @@ mod incidents;
 #[cfg(unix)]
 mod incomplete;
 mod inputs;
+mod kept_findings;
 mod learning;
 mod list;
 mod many;

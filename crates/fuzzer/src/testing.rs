@@ -367,10 +367,17 @@ impl Storm {
 }
 
 impl Found {
-    /// Writes the scenario to a file in this folder, which is created if necessary.
+    /// Writes the scenario to a file in this folder, which is created if necessary. If another finding has
+    /// its name, it gets a number.
     fn keep(&self, folder: &Path) -> io::Result<PathBuf> {
         fs::create_dir_all(folder)?;
-        let path = folder.join(slug_of(&self.plan.name)).with_added_extension("ron");
+
+        let base = slug_of(&self.plan.name);
+        let numbered = (2..u64::MAX).map(|number| format!("{base}-{number}"));
+        let names = std::iter::once(base.clone()).chain(numbered);
+        let is_taken = |path: &PathBuf| fs::read(path).is_ok_and(|old| old != self.text.as_bytes());
+        let mut paths = names.map(|name| folder.join(name).with_added_extension("ron"));
+        let path = paths.find(|path| !is_taken(path)).expect("a folder is finite");
         fs::write(&path, &self.text)?;
         Ok(path)
     }
@@ -534,13 +541,17 @@ mod tests {
     }
 
     #[test]
-    fn a_finding_is_written_to_a_new_folder() {
+    fn a_finding_is_written_to_a_new_folder_and_replaces_no_other() {
         let text = r#"(format: 1, name: "gone", duration: "1s", cluster: (voters: 3))"#;
         let (plan, _) = scenario::read(text).expect("a scenario");
         let failure = Failure { signature: Signature::Livelock, at: Time::ZERO, faults: 0 };
         let found = Found { profile: "quick".into(), seed: 1, failure, plan, text: text.into() };
         let folder = tempfile::tempdir().expect("a folder");
         let kept = found.keep(&folder.path().join("target/squall/testing")).expect("kept");
+
+        let keep = |found: &Found| found.keep(kept.parent().expect("a folder")).expect("kept");
+        assert_eq!(keep(&found), kept);
+        assert!(keep(&Found { text: format!("// Another.\n{text}"), ..found }).ends_with("gone-2.ron"));
         assert_eq!(std::fs::read_to_string(kept).expect("a file"), text);
     }
 }

@@ -17,7 +17,7 @@ use crate::cli::output::Printout;
 use crate::fuzz::campaign::results_file::{NotOpened, ResultsFile};
 use crate::fuzz::campaign::scheduler::{self, Share};
 use crate::fuzz::campaign::{
-    Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
+    Campaign, Covered, Findings, Folder, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
     first_seed_of_commit, keep_scenarios, long_series, test_cases,
 };
 use crate::render::ci::Invalid;
@@ -243,10 +243,11 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     // Regressions come before new seeds.
     let regressions: Vec<_> = regressions.iter().map(|scenario| (scenario.name(), &scenario.plan)).collect();
     search.run_regressions(&regressions, jobs);
+    let mut folder = Folder::new(&arguments.out, &output.files);
     if search.resume(held).is_continue() {
         search.take_all(Runs::begin(hunt, seeds, done, jobs), |campaign, plans| {
             // The findings are written again at the end, and an error that lasts is reported then.
-            let _ = keep_scenarios(campaign, plans, &arguments.out, &output.files);
+            let _ = keep_scenarios(campaign, plans, &mut folder);
         });
     }
     let mut searched = search.end(&profile);
@@ -255,7 +256,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     searched.campaign.undone = undone(&searched, &invalid, &troubles);
 
     let findings = Findings::new(&searched.campaign, &profile, std::mem::take(&mut searched.plans));
-    troubles.extend(tell_findings(findings, &Host { wall_ns: searched.wall_ns }, arguments, output));
+    troubles.extend(tell_findings(findings, folder, &Host { wall_ns: searched.wall_ns }, arguments, output));
     print_last_notes(&searched, planned, arguments, output);
     Ok(output.settle(status(&searched, &invalid), &troubles))
 }
@@ -419,12 +420,13 @@ pub(super) fn regressions(
 /// Writes the findings to the folder of `--out`, and prints them. Returns errors.
 fn tell_findings(
     mut findings: Findings<'_>,
+    mut folder: Folder<'_>,
     host: &Host,
     arguments: &Arguments,
     output: &Output,
 ) -> Vec<anyhow::Error> {
     let mut troubles = Vec::new();
-    match findings.write(&arguments.out, &output.files, arguments.out_limit << 20) {
+    match findings.write(&mut folder, arguments.out_limit << 20) {
         Ok(0) => {}
         Ok(left_out) => output.diagnose(&format_args!(
             "{} left out by --out-limit, beside scenarios that were written",

@@ -1,13 +1,13 @@
 //! The files written for the findings of a campaign: for each way of failing, the scenario of its smallest
 //! run with a report.
 
+use super::folder::{FORMS, Folder};
+use super::saved::{Origin, Saved};
 use super::{Campaign, Group, Smallest};
 use crate::render::json_document::JsonDocument;
 use crate::render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
 use crate::render::{json, markdown, run_page, text};
-use crate::system::files::kinds::Kind;
 use crate::system::files::seal::{sealed, sealed_report};
-use crate::system::files::uses::Files;
 use crate::system::files::{create_folder, unless_interrupted, write_file};
 use anyhow::Context;
 use squall_core::check::Verdict;
@@ -19,7 +19,8 @@ use squall_judges::report::format::counted;
 use squall_judges::report::{Host, Report, option_for, program_for, shell_word};
 use squall_language::{adapters, scenario};
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// The plans of the smallest runs, by seed.
 pub(crate) type Plans = BTreeMap<u64, Plan>;
@@ -173,35 +174,39 @@ impl<'a> Findings<'a> {
 
     /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how
     /// many reports were left out because `limit` bytes were reached.
-    pub(crate) fn write(&mut self, folder: &Path, known: &Files, limit: u64) -> anyhow::Result<u64> {
+    pub(crate) fn write(&mut self, folder: &mut Folder<'_>, limit: u64) -> anyhow::Result<u64> {
         let _progress = runner::Progress::of_wait("writing the findings");
         let campaign = self.campaign;
         let mut files = BTreeMap::new();
         let mut bytes = 0;
         let mut left_out = 0;
 
-        for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
+        for (signature, group) in &campaign.groups {
             let Some(plan) = self.plans.get(&group.seed).cloned() else { continue };
-            create_folder(folder)?;
-            let file = path(folder, &name, "ron").display().to_string();
+            create_folder(folder.path)?;
 
-            let Some(contents) = unless_interrupted(|| self.contents(plan.clone(), signature, group, &file))
-            else {
-                keep_scenario(campaign, plan, (signature, group), folder, &name)?;
-                files.insert(signature.clone(), file);
-                continue;
-            };
+            let finding = as_saved(campaign, signature, group);
+            folder.put((campaign, signature), &finding, |folder, name| {
+                let file = folder.file(name, "ron").display().to_string();
+                files.insert(signature.clone(), file.clone());
 
-            // The scenario is written even beyond the limit: all else can be made from it.
-            for (form, content) in FORMS.into_iter().zip(contents) {
-                if form != "ron" && bytes > limit {
-                    left_out += u64::from(form == "txt");
-                    continue;
+                let contents = unless_interrupted(|| self.contents(plan.clone(), signature, group, &file));
+                let Some(contents) = contents else {
+                    return keep_scenario(campaign, plan, (signature, group), folder, name);
+                };
+
+                // The scenario is written even beyond the limit: all else can be made from it.
+                for (form, content) in FORMS.into_iter().zip(contents) {
+                    if form != "ron" && bytes > limit {
+                        left_out += u64::from(form == "txt");
+                        folder.remove(name, &[form]);
+                        continue;
+                    }
+                    bytes += content.len() as u64;
+                    write_file(&folder.file(name, form), &content)?;
                 }
-                bytes += content.len() as u64;
-                write_file(&path(folder, &name, form), &content)?;
-            }
-            files.insert(signature.clone(), file);
+                Ok(())
+            })?;
         }
 
         self.files = files;
@@ -231,72 +236,48 @@ impl<'a> Findings<'a> {
 pub(crate) fn keep_scenarios(
     campaign: &Campaign,
     plans: &Plans,
-    folder: &Path,
-    known: &Files,
+    folder: &mut Folder<'_>,
 ) -> anyhow::Result<()> {
-    create_folder(folder)?;
-    for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
-        if let Some(plan) = plans.get(&group.seed) {
-            keep_scenario(campaign, plan.clone(), (signature, group), folder, &name)?;
-        }
+    create_folder(folder.path)?;
+    for (signature, group) in &campaign.groups {
+        let Some(plan) = plans.get(&group.seed) else { continue };
+        folder.put((campaign, signature), &as_saved(campaign, signature, group), |folder, name| {
+            keep_scenario(campaign, plan.clone(), (signature, group), folder, name)
+        })?;
     }
     Ok(())
 }
 
-/// Writes the scenario of a finding, without its reports.
+/// Writes the scenario of a finding, without its reports, unless that run is there already.
 fn keep_scenario(
     campaign: &Campaign,
     mut plan: Plan,
     (signature, group): (&Signature, &Group),
-    folder: &Path,
+    folder: &Folder<'_>,
     name: &str,
 ) -> anyhow::Result<()> {
+    if folder.saved(name).is_some_and(|saved| saved.digest == group.digest) {
+        return Ok(());
+    }
+
     name_after_profile(&mut plan, &campaign.profile, campaign.strategy, group.seed);
     let version = campaign.implementation.version();
     plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
     let text = scenario_text(&plan, campaign, signature, group, None);
-    write_file(&path(folder, name, "ron"), &text)?;
+    write_file(&folder.file(name, "ron"), &text)?;
 
-    // The reports of an earlier hunt would show another run. There may be none.
-    for form in FORMS.into_iter().filter(|form| *form != "ron") {
-        let _ = std::fs::remove_file(path(folder, name, form));
-    }
+    // The reports of an earlier hunt would show another run.
+    folder.remove(name, &FORMS[1..]);
     Ok(())
 }
 
-/// The extensions of a finding's files.
-const FORMS: [&str; 4] = ["ron", "txt", "json", run_page::FORM];
-
-fn path(folder: &Path, name: &str, form: &str) -> PathBuf {
-    folder.join(name).with_added_extension(form)
-}
-
-/// The name of each finding's files, in the order of the campaign's groups.
-///
-/// A name that is taken gets a number. Two panic messages may begin alike, and a file of that name may be an
-/// input or have content of another kind. Refusing such a file would lose the finding.
-fn names(campaign: &Campaign, folder: &Path, known: &Files) -> Vec<String> {
-    let is_free =
-        |name: &str| FORMS.iter().all(|form| known.is_free(&path(folder, name, form), Kind::of_form(form)));
-
-    let mut names = Vec::new();
-    for signature in campaign.groups.keys() {
-        let base = base_name(campaign, signature);
-        let mut name = base.clone();
-        let mut number = 1;
-        while names.contains(&name) || !is_free(&name) {
-            number += 1;
-            name = format!("{base}-{number}");
-        }
-        names.push(name);
-    }
-    names
-}
-
-/// The name of a finding's files. It contains the shard, since all shards may share a folder.
-fn base_name(campaign: &Campaign, signature: &Signature) -> String {
-    let shard = if campaign.shard.is_whole() { String::new() } else { format!("-{}", campaign.shard.slug()) };
-    format!("{}-{}{shard}", Group::slug_of(&campaign.profile), Group::slug(signature))
+/// What the file of a group's smallest run says about it.
+fn as_saved(campaign: &Campaign, signature: &Signature, group: &Group) -> Saved {
+    let origin = campaign.subject.map(|subject| Origin {
+        search: xxh3_64_with_seed(signature.to_string().as_bytes(), subject),
+        size: (group.faults, group.at),
+    });
+    Saved { digest: group.digest, origin }
 }
 
 /// Whether a plan gives the smallest run of a group, and fails in the same way.
@@ -341,7 +322,8 @@ fn scenario_text(
     }
     lines.push(format!("found by: {}", campaign.replay(group.seed)));
     lines.push("To replay it with the digest below, give this file to `squall run`.".into());
-    lines.push(format!("digest: {:032x}", report.map_or(group.digest, |report| report.digest.value())));
+    let digest = report.map_or(group.digest, |report| report.digest.value());
+    lines.extend(Saved { digest, ..as_saved(campaign, signature, group) }.lines());
 
     let head: String =
         lines.iter().flat_map(|text| text.lines()).map(|line| format!("// {line}\n")).collect();

@@ -1,10 +1,12 @@
 //! Ties a campaign to the hunt that makes its runs.
 
 use super::{Campaign, Covered, Header, Shard};
-use squall_core::plan::Profile;
+use crate::system::build;
+use squall_core::plan::{Implementation, Profile};
 use squall_fuzzer::fuzz::{Drawn, Strategy};
 use squall_fuzzer::runner::Hunt;
 use squall_judges::report::{option_for, program_for, shell_word};
+use xxhash_rust::xxh3::xxh3_64;
 
 impl Campaign {
     /// The campaign that this header describes, without runs. `first` is its first seed.
@@ -17,6 +19,7 @@ impl Campaign {
 
         campaign.recover_within = header.recover_within.or(profile.recover_within);
         campaign.implementation = implementation;
+        campaign.subject = subject(header, implementation);
         campaign.strategy = header.strategy();
         campaign.series = header.series;
         campaign.events = header.events;
@@ -53,4 +56,14 @@ impl Campaign {
             self.untested = self.hunt(profile).untested(&self.reached);
         }
     }
+}
+
+/// The hash of what the runs of this header test; none if the code may have changed under the same name.
+fn subject(header: &Header, implementation: Implementation) -> Option<u64> {
+    let code = match (&header.build, implementation) {
+        (Some(build), _) => Some(build.as_str()).filter(|build| *build != build::UNKNOWN)?,
+        (None, Implementation::Guest(guest)) => Some(guest.package).filter(|package| !package.is_empty())?,
+        (None, _) => "",
+    };
+    Some(xxh3_64([implementation.name(), &header.version, code, &header.text].join("\n").as_bytes()))
 }

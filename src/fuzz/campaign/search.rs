@@ -108,7 +108,7 @@ impl Search {
 
     /// Takes new runs until there are enough, or the time is over. Calls `found` after each run that is
     /// the first or the smallest of its way of failing.
-    pub(crate) fn take_all(&mut self, mut runs: Runs, found: impl Fn(&Campaign, &Plans)) {
+    pub(crate) fn take_all(&mut self, mut runs: Runs, mut found: impl FnMut(&Campaign, &Plans)) {
         let why_none = loop {
             let is_over = self.limits.time.is_some().then_some(|| self.is_late());
             let run = match runs.next(is_over) {

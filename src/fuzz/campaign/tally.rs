@@ -88,6 +88,8 @@ pub struct Campaign {
     pub profile: String,
     /// The Raft implementation.
     pub implementation: Implementation,
+    /// The hash of the implementation's code and the profile's text; none if that code is unknown.
+    pub(super) subject: Option<u64>,
     /// The command that makes these runs, without seeds.
     pub command: String,
     /// The first seed of the range.
@@ -159,6 +161,7 @@ impl Campaign {
         Self {
             profile: profile.to_owned(),
             implementation: Implementation::Squall,
+            subject: None,
             command,
             first,
             end: first,
