@@ -218,8 +218,8 @@ fn a_refuted_fault_is_not_given_as_the_reason() {
 
 #[test]
 fn a_later_fault_that_would_have_done_the_same_is_named_and_refutes_nothing() {
-    let fields = r#"duration: "9s", cluster: (like: Etcd, voters: 3, first_leader: 1), clients: (count: 2),
-        faults: [(id: "full", at: "1s", do: WriteErrors(Node(1))),
+    let fields = r#"duration: "9s", cluster: (like: Etcd, voters: 3, first_leader: 1, raft: (unchecked_changes: true)),
+        clients: (count: 2), faults: [(id: "full", at: "1s", do: QuotaAlarm(Node(1))),
             (id: "kill", at: "4s", do: Stop(target: Node(1), hand_over: false)),
             (id: "out", at: "5s", do: Remove(Node(1)))]"#;
     let parts =

@@ -4,6 +4,7 @@ mod cluster;
 mod flow;
 mod handovers;
 mod mit_cases;
+mod operations;
 mod partial;
 mod priorities;
 mod quirks;

@@ -97,7 +97,7 @@ fn a_new_leader_serves_when_its_system_would() {
     for (system, fault, seconds) in [
         ("Nomad", "Crash(Leader)", 1.0..1.1),
         ("Nomad", "Transfer(Node(2))", 0.0..0.1),
-        ("Vault", "Transfer(Node(2))", 0.06..0.15),
+        ("Vault", "StepDown(Leader)", 0.06..0.15),
         ("Consul", "Crash(Leader)", 0.0..0.06),
     ] {
         let (done, elected) = service(system, fault);

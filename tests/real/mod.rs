@@ -4,6 +4,7 @@
 //! `UPDATE=1` renews the table in the README and the picture in `reports/real`.
 
 mod picture;
+mod sequences;
 mod tcp;
 
 use crate::common::{path, plan, run};

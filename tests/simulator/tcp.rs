@@ -184,19 +184,6 @@ fn only_a_proxy_lets_corruption_reach_the_validation() {
 }
 
 #[test]
-fn a_real_system_that_loses_messages_gets_a_warning_unless_its_transport_is_chosen() {
-    let warns = |cluster, network| {
-        let text = format!(
-            r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, {cluster}), network: ({network}))"#
-        );
-        format!("{:?}", squall_language::scenario::read(&text).expect("a scenario").1).contains("uses TCP")
-    };
-    assert!(warns("like: Etcd", "default: (loss: 0.1)"));
-    assert!(!warns("like: Etcd", "transport: Datagrams, default: (loss: 0.1)"));
-    assert!(!warns("like: Etcd", "") && !warns("", "default: (loss: 0.1)"));
-}
-
-#[test]
 fn a_paused_server_times_no_request_out() {
     let end = |timeout, action| {
         let clients = format!(

@@ -8,16 +8,16 @@ use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::Header;
-use crate::fuzz::failure_modes::{TableReport, follow_up};
+use crate::fuzz::failure_modes::{Baseline, TableReport, follow_up};
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use crate::system::files::{self};
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Revision, Testbed, not_tested, usual_runs};
-use squall_judges::report::RunVerdict;
+use squall_judges::report::{RunVerdict, arguments_for, note_edited};
 use squall_language::scenario::vocabulary::Language;
-use squall_language::scenario::{language, read_profile, runs_in_memory};
+use squall_language::scenario::{language, read_profile, runs_in_memory, with_datagrams};
 use std::path::Path;
 
 /// Whether a text is a scenario. In case of doubt it is a profile.
@@ -31,6 +31,21 @@ pub(super) fn is_named(name: &str, output: &Output) -> bool {
     text(Language::Profile).or_else(|| text(Language::Scenario)).is_some_and(|text| is_scenario(&text))
 }
 
+/// Runs a file that names no transport without TCP, like its baseline. An upgrade is then no regression.
+fn keep_datagrams(testbed: &mut Testbed, file: &str, output: &Output) {
+    let implementation = testbed.plan.cluster.implementation;
+    let Some(variant) = with_datagrams(&testbed.text).and_then(|text| testbed.variant(&text, implementation))
+    else {
+        return;
+    };
+
+    *testbed = variant;
+    note_edited(file.into(), arguments_for(file) + " --set network.transport=Datagrams");
+    output.diagnose(
+        &"note: the baseline has no TCP, so these runs have none. To test TCP, save the baseline again",
+    );
+}
+
 pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (file, junit) = (&arguments.profile, arguments.junit.as_deref());
     refuse_unfit_options(arguments)?;
@@ -39,14 +54,18 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let mut scenario =
         Scenario::read(Path::new(file), arguments.whose.implementation, output).map_err(refuse)?;
     scenario.plan.events = arguments.events;
-    let text = &text_of(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
-    let mut testbed = Testbed::new(&scenario.plan, text, arguments.recover_within);
+    let text = text_of(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
+    let mut testbed = Testbed::new(&scenario.plan, &text, arguments.recover_within);
     testbed.only.clone_from(&arguments.only);
     testbed.may_lack_rows = arguments.is_shard();
     refuse_untestable(&testbed, file).map_err(refuse)?;
     let seeds = arguments.chosen_seeds(testbed.seeds_for_all())?;
 
     let baseline = arguments.gate.baseline(&testbed, file, output).map_err(refuse)?;
+    if baseline.as_ref().is_some_and(Baseline::lacks_tcp) {
+        keep_datagrams(&mut testbed, file, output);
+    }
+    let text = testbed.text.as_str();
 
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
     let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
@@ -81,7 +100,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     }
     let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
-    answer.text_without_set = (written != *text).then(|| written.to_string());
+    answer.text_without_set = (*written != *text).then(|| written.to_string());
 
     let mut status = Status::Held;
     if has_seeds_left {

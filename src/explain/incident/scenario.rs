@@ -6,6 +6,7 @@ use super::faults::{Fault, Faults, Kind};
 use super::{measured, rounded};
 use squall_core::plan::System;
 use squall_core::time::Duration;
+use squall_core::trace::ActionKind;
 use squall_judges::report::format::{counted, wrap};
 use squall_logs::{Cluster, Evidence, Metrics, Origin};
 use std::ops::RangeInclusive;
@@ -183,7 +184,7 @@ pub(super) fn write(
 
     let mut list = String::new();
     for (number, fault) in (1..).zip(&faults.list) {
-        list += &fault_lines(number, fault, faults);
+        list += &fault_lines(number, fault, faults, system.value);
     }
 
     // These stalls come last, where they change nothing about the incident itself.
@@ -294,8 +295,8 @@ impl Load {
 }
 
 /// The lines of one fault, below its origin. `number` is its place among `faults`, from 1.
-fn fault_lines(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String {
-    let actions = actions(number, fault, faults);
+fn fault_lines(number: usize, fault: &Fault<'_>, faults: &Faults<'_>, system: System) -> String {
+    let actions = actions(number, fault, faults, system);
     let length =
         if fault.kind == Kind::Transfer { String::new() } else { format!(" for: \"{}\",", fault.length) };
 
@@ -309,10 +310,13 @@ fn fault_lines(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String 
 }
 
 /// What the fault with this number does, in the language of scenarios: one action for each target.
-fn actions(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> Vec<String> {
+fn actions(number: usize, fault: &Fault<'_>, faults: &Faults<'_>, system: System) -> Vec<String> {
     match fault.kind {
         Kind::Crash => vec!["Crash(Leader)".into()],
         Kind::Stop { hands_over } => vec![format!("Stop(target: Leader, hand_over: {hands_over})")],
+        Kind::Transfer if system.missing_call(ActionKind::Transfer).is_some() => {
+            vec!["StepDown(Leader)".into()]
+        }
         Kind::Transfer => vec!["Transfer(Follower(1))".into()],
         Kind::Pause => vec!["Pause(Leader)".into()],
         Kind::DiskStall => vec!["DiskStall(Leader)".into()],

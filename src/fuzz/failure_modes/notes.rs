@@ -261,13 +261,6 @@ impl TableReport<'_> {
         if let Some(deadline) = self.testbed.plan.deadline() {
             remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
         }
-        let plan = &self.testbed.plan;
-        if let Some(system) = plan.cluster.system.filter(|_| !plan.network.transport.is_tcp()) {
-            remarks.push(format!(
-                "{} uses TCP, but your file does not. For realistic loss and corruption, write `network: (transport: Tcp)`.",
-                system.name()
-            ));
-        }
         let thin_runs: u64 = self.rows.iter().map(|row| row.thin_runs).sum();
         if let Some(divisor) = self.testbed.thinning().filter(|_| thin_runs > 0) {
             remarks.push(format!(

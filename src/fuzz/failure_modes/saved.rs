@@ -107,6 +107,12 @@ impl SavedTable {
             _ => return Ok(None),
         };
 
+        if let Some(origin) = &mut table.origin
+            && scenario::predates_transport_of_systems(&origin.version)
+            && let Some(text) = scenario::with_datagrams(&origin.text)
+        {
+            origin.text = text;
+        }
         table.revision = table.read_revision();
         table.set_testbed(table.read_testbed());
         if table.rows.is_empty() && table.repeatable().is_none() {

@@ -10,7 +10,7 @@ use super::time;
 use squall_core::collections::SortedSet;
 use squall_core::plan::System;
 use squall_core::time::Duration;
-use squall_language::scenario::RefusedTimers;
+use squall_language::scenario::RealTimers;
 
 /// About the size of an entry with the load of the scenario.
 const ENTRY_BYTES: u64 = 100;
@@ -141,7 +141,8 @@ fn embedded(
     default_timeout: Duration,
     pre_vote: Value<bool>,
 ) -> Result<Server, Mistake> {
-    if RefusedTimers::of(System::Etcd, heartbeat.value, election.value).is_some() {
+    let timers = RealTimers::new(heartbeat.value, (election.value, election.value.saturating_mul(2)));
+    if timers.refusal(System::Etcd).is_some() {
         let message = format!("etcd refuses {} with {}", election.origin, heartbeat.origin);
         return Err(settings.mistake(
             message,

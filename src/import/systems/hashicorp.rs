@@ -11,6 +11,7 @@ use super::count;
 use squall_core::collections::SortedSet;
 use squall_core::plan::System;
 use squall_core::time::Duration;
+use squall_language::scenario::RealTimers;
 
 /// The default multiplier of Consul and Vault, and that of Nomad.
 const USUAL_MULTIPLIER: u64 = 5;
@@ -49,7 +50,7 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
     let own_key = "performance.raft_multiplier";
     let (key, default) =
         reading.multiplier.filter(|_| !settings.has(own_key)).unwrap_or((own_key, USUAL_MULTIPLIER));
-    let multiplier = settings.number(key, default, 1..=10)?;
+    let multiplier = settings.number(key, default, 1..=RealTimers::GREATEST_MULTIPLIER)?;
     let disabled = settings.switch("raft_prevote_disabled", false)?;
     let voters =
         settings.replicas(&["server.replicas", "replica-count"]).or(count(settings, "bootstrap_expect")?);
@@ -101,7 +102,8 @@ pub(super) fn warn_of_unknown_start(reading: &Reading, settings: &mut Settings) 
 /// By Nomad's `command/agent/agent.go`.
 pub(super) fn nomad(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Refused);
-    let mut multiplier = settings.number("server.raft_multiplier", NOMAD_MULTIPLIER, 0..=10)?;
+    let mut multiplier =
+        settings.number("server.raft_multiplier", NOMAD_MULTIPLIER, 0..=RealTimers::GREATEST_MULTIPLIER)?;
     if multiplier.value == 0 {
         multiplier = Value { value: 1, origin: multiplier.origin + ", which means 1" };
     }

@@ -10,6 +10,7 @@ use super::{count, time};
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_judges::report::format::counted;
+use squall_language::scenario::RealTimers;
 
 /// The default of `raft-max-inflight-msgs`, which a scenario need not state.
 const DEFAULT_INFLIGHT: u64 = 256;
@@ -154,7 +155,7 @@ fn lease(
         settings.mistake(message, help)
     };
 
-    let longest_lease = tick.value.saturating_mul(ticks.value - 1);
+    let longest_lease = RealTimers::longest_lease(tick.value.saturating_mul(ticks.value), tick.value);
     if lease.value > longest_lease {
         let help = format!(
             "the lease has to end a tick before the election timeout: make it at most \"{longest_lease}\""

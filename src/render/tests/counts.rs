@@ -94,7 +94,7 @@ fn transfers_and_changes_are_counted_by_what_became_of_them() {
     }
     let counters = measured(&s, 3).counters();
     assert_eq!((counters.transfers_begun, counters.transfers_asked, counters.transfers_aborted), (1, 1, 1));
-    assert_eq!(counters.transfers_refused.by_reason().map(|(_, count)| count), [0, 0, 1, 1, 0]);
+    assert_eq!(counters.transfers_refused.by_reason().map(|(_, count)| count), [0, 0, 1, 1, 0, 0, 0]);
     assert_eq!((counters.changes_asked, counters.changes_begun, counters.changes_done), (4, 2, 1));
     let refused = counters.changes_refused;
     assert_eq!((refused.another_open, refused.no_own_commit), (1, 1));

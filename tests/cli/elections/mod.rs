@@ -228,8 +228,9 @@ fn a_cluster_that_starts_too_late_for_its_fault_is_not_better() {
 
 #[test]
 fn the_removal_of_a_leader_is_planned_in_every_system() {
-    for system in ["", "like: Etcd", "like: Tikv", "like: Consul"] {
-        let text = three_voters(&format!("first_leader: 1, {system}"), r#"at: "3s", do: Remove(Leader)"#);
+    // TiKV refuses it.
+    for system in ["", "like: Etcd", "like: Consul"] {
+        let text = three_voters(&format!("first_leader: 1, {system}"), r#"at: "6s", do: Remove(Leader)"#);
         assert_eq!(report(&text, "0..1")["runs"][0]["failovers"][0]["reason"], "planned", "{system}");
     }
 }

@@ -188,6 +188,7 @@ impl Process {
             return Ok((self.take_read(asker, key), None));
         }
         if self.has_write_errors {
+            self.has_failed_write = true;
             return Err(NotAdmitted::Refused(asker, Refusal::Busy));
         }
         Ok((self.requests.number(Some(asker)), Some(payload)))

@@ -16,6 +16,16 @@ impl Host {
         self.process.iter_mut().for_each(|process| process.has_write_errors = self.write_errors > 0);
     }
 
+    /// Whether such a fault is active.
+    pub(crate) const fn fails_writes(&self) -> bool {
+        self.write_errors > 0
+    }
+
+    /// Whether it has refused a command for that reason since the last call.
+    pub(crate) fn take_failed_write(&mut self) -> bool {
+        self.process.as_mut().is_some_and(|process| std::mem::take(&mut process.has_failed_write))
+    }
+
     /// Stops its clock, for as long as its process is paused.
     pub(crate) fn stop_clock(&mut self, now: Time) {
         self.suspension.get_or_insert((0, self.clock.local_time(now))).0 += 1;

@@ -279,6 +279,9 @@ impl Host {
         wire: &mut Wire<'_, O>,
     ) -> Result<(Process, Body), Unrecoverable> {
         let (recovered, torn) = self.disk.start()?;
+        if recovered.genesis.is_none() && self.settings.as_ref().is_some_and(|own| own.needs_data) {
+            return Err(Unrecoverable("a member that has lost its data has to join anew".into()));
+        }
         if torn > 0 {
             wire.trace.effect(self.address(), Body::TailCut { bytes: torn });
         }

@@ -31,9 +31,13 @@ impl Host {
         if self.allows_operator(Function::Transfer) {
             self.step(Input::Transfer { to }, setup, wire);
         } else {
-            wire.trace
-                .effect(self.address(), Body::Transfer { to, step: TransferStep::Refused(NoTransfer::Down) });
+            self.refuse_transfer(to, NoTransfer::Down, wire);
         }
+    }
+
+    /// Records that a transfer was refused before its replica got the request.
+    pub(crate) fn refuse_transfer<O: Observer>(&self, to: NodeId, why: NoTransfer, wire: &mut Wire<'_, O>) {
+        wire.trace.effect(self.address(), Body::Transfer { to, step: TransferStep::Refused(why) });
     }
 
     /// Makes its replica campaign at once, unless it is paused or down.
@@ -50,9 +54,13 @@ impl Host {
             self.step(Input::ChangeMembership(change), setup, wire);
         } else {
             let why = if self.is_running() { NoChange::NotLeader } else { NoChange::Down };
-            let step = ChangeStep::Refused(why);
-            wire.trace.effect(self.address(), Body::Change { change, step });
+            self.refuse_change(change, why, wire);
         }
+    }
+
+    /// Records that a change was refused before its replica got the request.
+    pub(crate) fn refuse_change<O: Observer>(&self, change: Change, why: NoChange, wire: &mut Wire<'_, O>) {
+        wire.trace.effect(self.address(), Body::Change { change, step: ChangeStep::Refused(why) });
     }
 
     /// Whether it leads, but can't begin a membership change yet: it has committed no entry of its term

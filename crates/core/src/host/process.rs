@@ -60,6 +60,8 @@ pub(super) struct Process {
     pub(super) busy_until: Option<Time>,
     /// Whether it refuses commands because it can't store them.
     pub(super) has_write_errors: bool,
+    /// Whether it has refused a command for that reason, and the world has yet to hear of it.
+    pub(super) has_failed_write: bool,
     /// `None` if a follower only names its leader to clients.
     pub(super) forwarding: Option<Box<Forwarding>>,
     /// `None` if a leader sends to all followers at once.
@@ -156,6 +158,7 @@ impl Process {
             deferred: VecDeque::new(),
             busy_until: None,
             has_write_errors: false,
+            has_failed_write: false,
             forwarding: None,
             serial: None,
             send_queue: None,

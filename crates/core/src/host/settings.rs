@@ -23,6 +23,8 @@ pub(crate) struct Settings {
     pub(crate) local_readers: Vec<Address>,
     pub(crate) send_queue: Option<u32>,
     pub(crate) skip_role_checks: bool,
+    /// Whether it fails to start on a blank disk, instead of keeping silent.
+    pub(crate) needs_data: bool,
 }
 
 impl Settings {

@@ -1,6 +1,7 @@
 //! What a verdict depends on besides the expectations. None of it affects a run.
 
 use super::{Action, Integrity, NodeState, Plan};
+use crate::action_kind::ActionKind;
 use crate::ids::NodeSet;
 use crate::time::Time;
 
@@ -38,6 +39,17 @@ pub struct Strict {
 }
 
 impl Plan {
+    /// The real system whose own reactions Squall's Raft imitates. A library has only its own.
+    pub fn imitated_system(&self) -> Option<super::System> {
+        self.cluster.system.filter(|_| self.cluster.implementation == super::Implementation::Squall)
+    }
+
+    /// Whether this is a `StepDown` that its system takes for a transfer, or refuses like one.
+    pub fn resigns_by_transfer(&self, action: ActionKind) -> bool {
+        let is_refused = self.cluster.system.is_some_and(|system| system.missing_call(action).is_some());
+        action == ActionKind::StepDown && (is_refused || self.imitated_system().is_some())
+    }
+
     /// Whether it breaks a rule of Raft on purpose, by a planted bug or by votes that ignore logs.
     pub const fn breaks_raft(&self) -> bool {
         self.cluster.raft.bug.is_some() || self.cluster.raft.quirks.vote_ignores_logs

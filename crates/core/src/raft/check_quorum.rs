@@ -35,6 +35,11 @@ impl QuorumContact {
     pub(super) fn added(&mut self, voter: NodeId, now: LocalTime) {
         self.added.insert(voter, now);
     }
+
+    /// Since when the leader has waited for the first reply of a peer.
+    pub(super) fn waits_since(&self, peer: NodeId) -> LocalTime {
+        self.added.get(&peer).copied().unwrap_or(self.elected)
+    }
 }
 
 impl Raft {

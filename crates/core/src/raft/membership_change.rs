@@ -39,6 +39,7 @@ pub(super) struct OpenChange {
     pub(super) change: Change,
     /// The leader that makes it.
     leader: NodeId,
+    begun: LocalTime,
     /// How the new voter catches up, once it has begun to.
     rounds: Option<Rounds>,
     /// The new voters that have caught up.
@@ -68,8 +69,11 @@ impl Raft {
         if let Err(why) = self.may_change(change) {
             return out.push(Effect::Change { change, step: ChangeStep::Refused(why) });
         }
+        let caught_up = NodeSet::EMPTY;
+        quirk!(Some(node) = self.promoted_at_once(change) => let caught_up = NodeSet::from_iter([node]));
+        quirk!(self.options.quirks.system.is_some() => self.note_new_learner(change));
         self.memberships.open =
-            Some(OpenChange { change, leader: self.id, rounds: None, caught_up: NodeSet::EMPTY });
+            Some(OpenChange { change, leader: self.id, begun: self.now, rounds: None, caught_up });
         self.memberships.due = true;
         out.push(Effect::Change { change, step: ChangeStep::Begun });
     }
@@ -91,7 +95,7 @@ impl Raft {
         let after = members_after(members, change)?;
         quirk!(Some(why) = self.stricter_refusal(members, change, after) => return Err(why));
         quirk!(self.options.quirks.unchecked_changes => return Ok(()));
-        quirk!(self.lacks_quorum_to_add(members, change) => return Err(NoChange::NoQuorum));
+        quirk!(Some(verdict) = self.imitated_check(members, change, after) => return verdict);
         self.check_live_quorum(change, after)
     }
 
@@ -114,7 +118,7 @@ impl Raft {
     }
 
     /// This leader, and the members that have replied to it within the minimum election timeout.
-    pub(super) fn live_members(&self) -> NodeSet {
+    fn live_members(&self) -> NodeSet {
         let (least, elected) = (self.options.election_timeout.0, self.contact.elected);
         let heard = |place: usize| self.now < self.progress[place].last_heard().unwrap_or(elected) + least;
         let peers = self.peers.ids().iter().enumerate();
@@ -188,6 +192,7 @@ impl Raft {
         }
         let step = next_step(open, members, self.options.changes.are_single());
         planted!(self, TwoNodesInOneStep => let step = next_step_without_joint(open, members));
+        quirk!(matches!(step, NextStep::CatchUp(_)) && self.waits_for_autopilot(change, open.begun) => return);
         match step {
             NextStep::Append(members) => self.append_members(members, out),
             NextStep::Done => self.end_change(change, ChangeStep::Done, out),
@@ -471,7 +476,13 @@ mod tests {
     fn course(first: Members, change: Change, changes: Changes, skips_joint: bool) -> Vec<Members> {
         let mut course = vec![first];
         let mut members = first;
-        let open = OpenChange { change, leader: NodeId(1), rounds: None, caught_up: set(!0) };
+        let open = OpenChange {
+            change,
+            leader: NodeId(1),
+            begun: LocalTime::ZERO,
+            rounds: None,
+            caught_up: set(!0),
+        };
         loop {
             assert!(course.len() < 14, "a change comes to an end: {course:?}");
             let then = if members.is_joint() {

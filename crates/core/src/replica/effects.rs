@@ -184,6 +184,10 @@ pub enum NoTransfer {
     Leads,
     /// The target is no voter, so it can't be elected.
     NoVoter,
+    /// The imitated system has no call for this request.
+    NoSuchCall,
+    /// The imitated system finds the target down or behind.
+    NotReady,
 }
 
 /// A change of what is on disk.

@@ -1,5 +1,6 @@
 //! The members of a cluster, and changes of them (Raft thesis, chapter 4).
 
+use crate::action_kind::ActionKind;
 use crate::ids::{Index, NodeId, NodeSet};
 use serde::Serialize;
 
@@ -304,6 +305,27 @@ pub enum NoChange {
     TooManyLearners,
     /// The learner has not caught up.
     LearnerBehind,
+    /// The imitated system has no call for this change.
+    NoSuchCall,
+    /// Enough voters are connected, but not yet for as long as etcd requires.
+    TooSoon,
+    /// A leader of TiKV would lose its own vote.
+    OwnVote,
+}
+
+impl Change {
+    /// The kind of fault that asks for it.
+    pub const fn action(self) -> ActionKind {
+        match self {
+            Self::AddLearner(_) => ActionKind::AddLearner,
+            Self::Promote(_) => ActionKind::Promote,
+            Self::Remove(_) => ActionKind::Remove,
+            Self::Replace { .. } => ActionKind::Replace,
+            Self::AddVoter(_) => ActionKind::AddVoter,
+            Self::Demote(_) => ActionKind::Demote,
+            Self::SetVoters(_) => ActionKind::SetVoters,
+        }
+    }
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The real systems that a cluster can be like, and what each does that no setting describes.
 //!
-//! The settings that they bring are in the language, `scenario/schema/systems`. `docs/systems.md` names the
-//! sources.
+//! The settings that they bring are in the language, `scenario/schema/systems`. Their rules for operators and
+//! disks are in `operations`. `reports/real/models.md` names the sources.
 
 use crate::time::Duration;
 
@@ -59,12 +59,6 @@ impl System {
     /// waiting.
     pub(crate) const fn spreads_requests(self) -> bool {
         matches!(self, Self::Etcd)
-    }
-
-    /// Whether a leader adds a member only if it would keep its quorum beside a new voter that never starts.
-    /// That is etcd's `mayAddMember`.
-    pub(crate) const fn checks_additions(self) -> bool {
-        matches!(self, Self::Etcd | Self::Pd)
     }
 
     /// Whether two members exchange messages if either can dial the other. In `rafthttp` a member reads from

@@ -348,6 +348,8 @@ impl fmt::Display for NoTransfer {
             Self::HandingOver => "it hands over already",
             Self::Leads => "that node leads already",
             Self::NoVoter => "that node is no voter",
+            Self::NoSuchCall => "the system has no such call",
+            Self::NotReady => "that node is down or behind",
         })
     }
 }
@@ -369,6 +371,9 @@ impl fmt::Display for NoChange {
             Self::NoQuorum => "the voters that answer would be no quorum",
             Self::TooManyLearners => "there would be too many learners",
             Self::LearnerBehind => "the learner has not caught up",
+            Self::NoSuchCall => "the system has no such call",
+            Self::TooSoon => "unhealthy cluster: too few voters have been connected for 5s",
+            Self::OwnVote => "a leader has to hand over before it gives up its vote",
         })
     }
 }

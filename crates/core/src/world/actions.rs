@@ -101,7 +101,7 @@ impl<O: Observer> World<'_, O> {
         let host = &mut self.hosts[node.slot()];
         match action {
             Action::Crash(_) => self.crash(node, false),
-            Action::Wipe(_) => self.crash(node, true),
+            Action::Wipe(_) => self.wipe(node),
             Action::Amnesia(_) => self.reformat(node),
             Action::Reinstall(_) => self.reinstall(node),
             Action::CopyDisk { from, .. } => self.copy_disk(*from, node),
@@ -114,7 +114,7 @@ impl<O: Observer> World<'_, O> {
                 }
             }
             Action::DiskStall(_) => host.disk_mut().stall(),
-            Action::DiskFull(_) => host.disk_mut().fill(true),
+            Action::DiskFull(_) | Action::WriteErrors(_) => self.fail_writes(node, action),
             Action::LoseFlush(_) => host.disk_mut().lie(true),
             Action::Rot(_) => self.with_host(node.slot(), Host::rot),
             Action::RotIn { part, .. } => {
@@ -130,11 +130,11 @@ impl<O: Observer> World<'_, O> {
             | Action::OperatorAt(_) => {}
             Action::Diverge(_) => host.drop_writes(true),
             Action::Configure { raft, .. } => self.reconfigure(node, Some(raft)),
-            Action::WriteErrors(_) | Action::QuotaAlarm(_) => host.fail_writes(true),
+            Action::QuotaAlarm(_) => host.fail_writes(true),
             Action::SlowStateMachine { costs, .. } => host.slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
             Action::Pause(_) | Action::Suspend(_) => self.pause(node, action),
-            Action::StepDown(_) => self.order(node, Order::StepDown),
+            Action::StepDown(_) => self.step_down(node),
             Action::Campaign(_) => self.order(node, Order::Campaign),
             Action::TakeSnapshot(_) => self.order(node, Order::TakeSnapshot),
             Action::Slow { permille, .. } => host.slow_down(*permille),
@@ -189,11 +189,11 @@ impl<O: Observer> World<'_, O> {
             Action::Diverge(_) => host.drop_writes(false),
             Action::Configure { .. } => self.reconfigure(node, None),
             Action::Hang(_) => self.arm(node.slot()),
-            Action::DiskFull(_) => self.make_room_on_disk(node),
+            Action::DiskFull(_) | Action::WriteErrors(_) => self.mend_writes(node, action, fault),
             Action::LoseFlush(_) => host.disk_mut().lie(false),
             Action::Drift { ppm, .. } => self.drift(node, -i64::from(*ppm)),
             Action::Stop { .. } => self.end_stop(node),
-            Action::WriteErrors(_) | Action::QuotaAlarm(_) => host.fail_writes(false),
+            Action::QuotaAlarm(_) => host.fail_writes(false),
             Action::SlowStateMachine { costs, .. } => {
                 self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
             }
@@ -248,17 +248,6 @@ impl<O: Observer> World<'_, O> {
         self.with_host(node.slot(), |host, setup, wire| host.put_clock(by_ns, setup, wire));
     }
 
-    /// Ends one fault that fills a disk. A node that stopped for lack of room boots, unless a crash still
-    /// holds it down.
-    fn make_room_on_disk(&mut self, node: NodeId) {
-        let host = &mut self.hosts[node.slot()];
-        host.disk_mut().fill(false);
-        let is_over = !host.disk_mut().is_full() && host.is_stopped_by_full_disk();
-        if is_over && self.faults.crashes[node.slot()] == 0 {
-            self.with_host(node.slot(), Host::boot);
-        }
-    }
-
     pub(super) fn crash(&mut self, node: NodeId, wipe: bool) {
         self.faults.crashes[node.slot()] += 1;
         let up = self.hosts[node.slot()].is_up();
@@ -284,24 +273,12 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
-    /// Asks the leader to transfer leadership to this node.
-    fn transfer(&mut self, to: NodeId) {
-        let asked = self.operator_endpoint().expect("bound only if there is a node to ask");
-        self.with_host(asked.slot(), |host, setup, wire| host.transfer(to, setup, wire));
-    }
-
     /// Asks the leader to make these nodes the voters.
     pub(super) fn set_voters(&mut self, nodes: NodeSet) {
         self.change_members(Change::SetVoters(Voters::new(nodes).expect("bound only if they fit")));
     }
 
-    /// Asks the leader to change the membership.
-    fn change_members(&mut self, change: Change) {
-        let asked = self.operator_endpoint().expect("bound only if there is a node to ask");
-        self.with_host(asked.slot(), |host, setup, wire| host.change(change, setup, wire));
-    }
-
-    fn order(&mut self, node: NodeId, order: Order) {
+    pub(super) fn order(&mut self, node: NodeId, order: Order) {
         if !self.hangs(node) {
             self.with_host(node.slot(), |host, setup, wire| host.order(order, setup, wire));
         }

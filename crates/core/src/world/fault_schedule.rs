@@ -1,5 +1,6 @@
 //! The schedule of faults: what begins and ends when, and in which order.
 
+use super::lost_disks::Rejoining;
 use crate::ids::NodeId;
 use crate::time::Time;
 use std::collections::BTreeSet;
@@ -29,6 +30,10 @@ pub(super) enum Step {
     Stop(NodeId),
     /// The condition at this place among those on states may have held for long enough.
     Stay(u32),
+    /// This node of a real system may have failed to store a command, if this fault is still active.
+    FailedWrite(u32, NodeId),
+    /// A member of a real system that has lost its disk may get what it waits for.
+    Rejoin(NodeId, Rejoining),
 }
 
 /// Steps by time.

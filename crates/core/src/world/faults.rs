@@ -1,11 +1,13 @@
 //! The life of a fault: it is bound to its targets when it begins, and undone when it ends.
 
 use super::fault_schedule::{Agenda, Step};
+use super::lost_disks::Abstention;
 use super::milestones::{EventNodes, Milestones};
+use super::peers::Peers;
 use super::storms::{Flap, StormFaults};
 use super::targets::{Choice, Hit, Links};
 use super::{Event, World};
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, SortedSet};
 use crate::disk::Backup;
 use crate::ids::{Address, Epoch, NodeId, NodeSet, RecordId};
 use crate::plan::{Action, Core, End, Fault, Milestone, Plan, Start, Target};
@@ -55,6 +57,10 @@ pub(super) struct Faults<'p> {
     pub(super) core: NodeSet,
     /// Copies of all disks, by the time at which they were made.
     pub(super) backups: SortedMap<Time, Vec<Backup>>,
+    /// The servers of a real system that don't campaign for now.
+    pub(super) abstentions: SortedSet<(NodeId, Abstention)>,
+    /// The connections that faults have left; `None` if nothing depends on them.
+    pub(super) peers: Option<Peers>,
 }
 
 /// A scripted fault.
@@ -140,6 +146,7 @@ impl Faults<'_> {
             storms: StormFaults::new_all(plan, seed),
             crashes: vec![0; plan.cluster.nodes() as usize],
             names: plan.names.iter().map(named).collect(),
+            peers: Peers::new(plan),
             seed,
             ..Self::default()
         }
@@ -246,7 +253,10 @@ impl<'p, O: Observer> World<'p, O> {
                 Step::Storm(place) => self.start_storm_fault(place),
                 Step::Flap(place) => self.cut_flapping_links(place),
                 Step::Forge(fault, node) => self.forge(fault, node),
+                Step::FailedWrite(fault, node) => self.react_to_failed_write(fault, node),
+                Step::Rejoin(node, awaited) => self.rejoin(node, awaited),
             }
+            self.update_peers();
         }
     }
 

@@ -2,6 +2,8 @@
 
 use super::World;
 use super::faults::{Active, Bound};
+use super::lost_disks::WriteEffects;
+use crate::action_kind::ActionKind;
 use crate::ids::{Address, NodeId};
 use crate::net::Slot;
 use crate::net::tcp;
@@ -38,8 +40,18 @@ impl<O: Observer> World<'_, O> {
     /// Reports what the fault that begins does to a node.
     pub(super) fn report_hit(&mut self, node: NodeId, action: &Action) {
         let fault = self.faults.latest();
-        for hindrance in Hindrance::of_node(self.now, fault, action.kind(), node).into_iter().flatten() {
-            self.trace.hinder(hindrance);
+
+        // A real system may treat a full disk like failing writes, or the other way round, or like both.
+        let kinds = match self.effects_on_writes(action) {
+            WriteEffects { exits: false, drops_entries: false } => [Some(action.kind()), None],
+            WriteEffects { exits, drops_entries } => {
+                [exits.then_some(ActionKind::DiskFull), drops_entries.then_some(ActionKind::WriteErrors)]
+            }
+        };
+        for kind in kinds.into_iter().flatten() {
+            for hindrance in Hindrance::of_node(self.now, fault, kind, node).into_iter().flatten() {
+                self.trace.hinder(hindrance);
+            }
         }
         let channels = match action {
             Action::Skew { .. } | Action::Step { .. } => [

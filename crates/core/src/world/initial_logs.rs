@@ -6,7 +6,7 @@
 //!
 //! A spare node that waits to be added has an empty disk with the initial membership: it has promised nothing
 //! and answers. A wiped disk lacks even that; its node stays silent for good and can only come back under a
-//! new number.
+//! new number. In a real system it goes on as `lost_disks` says.
 
 use crate::ids::{NodeId, Term};
 use crate::plan::{Logs, Plan};

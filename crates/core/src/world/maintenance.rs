@@ -1,5 +1,5 @@
-//! What operators do without a leader's consent: they choose whom to ask, change settings, stop nodes, and
-//! force a membership or a cluster id on them.
+//! What operators do without a leader's consent: they change settings, stop nodes, and force a membership or
+//! a cluster id on them.
 
 use super::World;
 use super::fault_schedule::Step;
@@ -27,25 +27,11 @@ pub(super) struct HungStop {
 }
 
 impl<O: Observer> World<'_, O> {
-    /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the
-    /// leader. A node that forwards passes them on to its leader. `None` while they have to wait.
-    pub(super) fn operator_endpoint(&self) -> Option<NodeId> {
-        let chosen = self.faults.active.values().rfind(|fault| matches!(fault.action, Action::OperatorAt(_)));
-        let asked = chosen.and_then(|fault| fault.affected_nodes().pop()).or_else(|| self.highest_leader());
-        let asked = asked.filter(|node| !self.hangs(*node))?;
-        let host = &self.hosts[asked.slot()];
-        if !self.plan.cluster.rpc.forward || !host.is_running() || chosen.is_none() {
-            return Some(asked);
-        }
-        let leader = self.hosts.get(host.status()?.leader?.slot())?;
-        let answers = leader.is_running() && leader.has_committed_in_term() && !self.hangs(leader.id());
-        let is_near = leader.id() == asked || self.network.is_linked(host.address(), leader.address());
-        (answers && is_near).then_some(leader.id())
-    }
-
     /// Gives a node the plan's settings, changed by its active faults and by one that begins.
     pub(super) fn reconfigure(&mut self, node: NodeId, begun: Option<&Tuning>) {
         let mut settings = super::start::settings(self.plan, node);
+        // Like a witness, such a node votes but never campaigns.
+        settings.options.quirks.is_witness |= self.faults.abstentions.iter().any(|(other, _)| *other == node);
         let active = self.faults.active.values().filter_map(|fault| match fault.action {
             Action::Configure { raft, .. } if fault.affected_nodes().contains(&node) => Some(&**raft),
             _ => None,
@@ -100,7 +86,7 @@ impl<O: Observer> World<'_, O> {
 
     /// If this node leads: the voter with the best log, among those that it reaches and that are not
     /// `leaving`.
-    fn successor(&self, node: NodeId, leaving: NodeSet) -> Option<NodeId> {
+    pub(super) fn successor(&self, node: NodeId, leaving: NodeSet) -> Option<NodeId> {
         let leader = &self.hosts[node.slot()];
         let voters = leader.leads_in().and(leader.members())?.voters;
         let is_fit = |host: &&Host| host.is_running() && self.network.is_linked(node.into(), host.address());

@@ -30,7 +30,7 @@ impl<O: Observer> World<'_, O> {
     fn settle_for_all(&mut self) {
         assert!(self.faults.active.is_empty(), "all faults end before the run settles");
         self.give_up_unstarted();
-        self.faults.agenda.retain(|_| false);
+        self.faults.agenda.retain(|step| matches!(step, Step::Rejoin(..)));
         self.network.settle();
         self.trace.event(self.now, Address::WORLD, None, Body::Settled);
     }
@@ -80,9 +80,13 @@ impl<O: Observer> World<'_, O> {
         self.give_up_unstarted();
         let faults = &mut self.faults;
         let stays = |fault: &u32| faults.active.contains_key(fault);
-        faults
-            .agenda
-            .retain(|step| matches!(step, Step::Forge(fault, node) if stays(fault) && !core.contains(*node)));
+        faults.agenda.retain(|step| match step {
+            Step::Forge(fault, node) | Step::FailedWrite(fault, node) => {
+                stays(fault) && !core.contains(*node)
+            }
+            Step::Rejoin(..) => true,
+            _ => false,
+        });
     }
 
     /// Undoes what a fault does within the core. Returns true, and does nothing, if it has no effect outside:

@@ -110,6 +110,7 @@ impl<'p, O: Observer> World<'p, O> {
         for slot in 0..self.hosts.len() {
             self.with_host(slot, Host::boot);
         }
+        self.update_peers();
         self.schedule_clients();
         self.update_states();
     }
@@ -174,6 +175,7 @@ pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
         send_queue: plan.cluster.rpc.send_queue,
         skip_role_checks: plan.cluster.rpc.skip_role_checks,
         serial_calls: plan.cluster.rpc.serial,
+        needs_data: plan.imitated_system().is_some(),
         forwards: plan.cluster.rpc.forward,
         hears_refusals: plan.cluster.rpc.refuse_when_down
             && !plan.cluster.system.is_some_and(System::forwards_blindly),

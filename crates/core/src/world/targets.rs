@@ -74,8 +74,11 @@ impl<O: Observer> World<'_, O> {
             }
             // These need a leader to ask, and one node to ask for.
             Hits::Nodes(target) if action.changes_members() || matches!(action, Action::Transfer(_)) => {
-                self.operator_endpoint()?;
-                Hit::Nodes(NodeSet::from_iter([binder.node(*target)?]))
+                let (asked, node) = (self.operator_endpoint()?, binder.node(*target)?);
+                if matches!(action, Action::Promote(_)) && self.waits_for_autopilot(asked, node) {
+                    return None;
+                }
+                Hit::Nodes(NodeSet::from_iter([node]))
             }
             Hits::Nodes(target) => Hit::Nodes(binder.nodes(*target)?),
         };

@@ -33,7 +33,6 @@ impl Withheld {
         Some(match action {
             Action::Starve { kind, .. } => Self::Traffic(*kind),
             Action::ApplyStall(_) => Self::Traffic(Traffic::Snapshots),
-            Action::WriteErrors(_) => Self::Data,
             Action::SlowStateMachine { .. } => Self::DataWhileLoading,
             Action::NewAddress(_) => Self::Calls,
             Action::StaleAddress { callers, .. } => Self::CallsFrom(*callers),
@@ -57,7 +56,8 @@ impl<O: Observer> World<'_, O> {
     /// Begins to withhold messages from a node, if the action does so.
     pub(super) fn withhold(&mut self, node: NodeId, action: &Action) {
         let by = Origin::Fault(self.faults.latest());
-        self.withheld.extend(Withheld::by(action).map(|what| (node, what, by)));
+        let data = self.effects_on_writes(action).drops_entries.then_some(Withheld::Data);
+        self.withheld.extend(Withheld::by(action).or(data).map(|what| (node, what, by)));
     }
 
     pub(super) fn stop_withholding(&mut self, node: NodeId, fault: u32) {

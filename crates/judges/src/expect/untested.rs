@@ -8,7 +8,7 @@ use crate::measure::faults::FaultSpan;
 use crate::measure::orders::{Order, OrderState, Task};
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Event, Expectation, Plan};
-use squall_core::replica::NoChange;
+use squall_core::replica::{NoChange, NoTransfer};
 use squall_core::trace::FaultSource;
 
 /// A part of a scenario that a run did not test.
@@ -147,6 +147,7 @@ fn needless_refusal(order: &Order) -> Option<String> {
         OrderState::ChangeRefused(NoChange::NoQuorum | NoChange::NobodyLeft | NoChange::LearnerBehind) => {
             None
         }
+        OrderState::HandoverRefused(NoTransfer::NotReady) => None,
         OrderState::ChangeRefused(why) => Some(why.to_string()),
         OrderState::HandoverRefused(why) => Some(why.to_string()),
         _ => None,

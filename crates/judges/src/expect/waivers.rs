@@ -44,6 +44,7 @@ use squall_core::check::{Check, Verdict};
 use squall_core::ids::{NodeId, NodeSet, Term};
 use squall_core::plan::{Action, Expectation, Integrity, Plan};
 use squall_core::property::Property;
+use squall_core::replica::LostDisk;
 use squall_core::replica::ReadBy;
 use squall_core::time::Time;
 use std::fmt;
@@ -190,6 +191,7 @@ fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
     let is_unchecked = plan.cluster.integrity == Integrity::Unchecked;
     let is_keyed = matches!(plan.cluster.integrity, Integrity::Keyed { .. });
     let has_leases = plan.cluster.raft.reads.by == ReadBy::Lease;
+    let rejoins = plan.imitated_system().is_some_and(|it| it.operations().lost_disk != LostDisk::StaysDown);
     Some(match action {
         Action::Corrupt { .. } if is_unchecked => (SafetyOfTheLiving, "a corrupted message was accepted"),
         Action::Forge { .. } if !is_keyed => (SafetyOfTheLiving, "a forged message was accepted"),
@@ -200,6 +202,7 @@ fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
         Action::ForceVoters(_) => (SafetyAndEarlierWrites, "the members were forced by hand"),
         Action::Amnesia(_) => (SafetyAndEarlierWrites, "a node lost its disk and kept its right to vote"),
         Action::Reinstall(_) => (SafetyAndEarlierWrites, "a node lost its disk and kept its id"),
+        Action::Wipe(_) if rejoins => (SafetyAndEarlierWrites, "a node lost its disk and votes again"),
         Action::CopyDisk { .. } => (SafetyAndEarlierWrites, "a node got the disk of another"),
         Action::TruncateLog { .. } => (SafetyAndEarlierWrites, "a node's log was truncated by hand"),
         Action::Restore { .. } => (SafetyAndEarlierWrites, "a node's disk was replaced by an old copy"),

@@ -7,6 +7,7 @@
 use super::leadership::Places;
 use squall_core::collections::IdMap;
 use squall_core::ids::{Address, NodeSet, RecordId};
+use squall_core::plan::Plan;
 use squall_core::replica::{Refusal, Role, VoteRefusal};
 use squall_core::trace::{Act, ActionKind, Body, BreakerState, FaultSource, Loss, Record, Rejection};
 
@@ -41,8 +42,18 @@ pub(crate) const fn acts_of(kind: ActionKind) -> &'static [Act] {
     }
 }
 
-/// The numbers of a fault's acts, in the order of [`acts_of`].
-type Counts = [u64; 2];
+/// The same in a cluster that may imitate a real system, which has its own ways with failed writes.
+const fn acts_in(imitates_system: bool, kind: ActionKind) -> &'static [Act] {
+    match kind {
+        ActionKind::DiskFull | ActionKind::WriteErrors if imitates_system => {
+            &[Act::Stopped, Act::Missed, Act::PutOff, Act::Withheld]
+        }
+        _ => acts_of(kind),
+    }
+}
+
+/// The numbers of a fault's acts, in the order of [`acts_in`].
+type Counts = [u64; 4];
 
 /// The acts of a run.
 #[derive(Clone, Debug)]
@@ -53,6 +64,7 @@ pub(crate) struct Acts {
     /// The record with which the last fault began. All that it does at once has this cause.
     last_start: Option<RecordId>,
     has_had_leader: bool,
+    imitates_system: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -76,20 +88,21 @@ impl ActiveFault {
 }
 
 impl Acts {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new(plan: &Plan) -> Self {
         Self {
             active: Vec::new(),
             of_faults: IdMap::default(),
             unclaimed: [0; Act::KINDS],
             last_start: None,
             has_had_leader: false,
+            imitates_system: plan.imitated_system().is_some(),
         }
     }
 
     /// Each act that a fault or a storm of this kind can have, with its number.
     pub(crate) fn of_fault(&self, source: FaultSource, kind: ActionKind) -> Vec<(Act, u64)> {
         let counts = self.of_faults.get(&source).copied().unwrap_or_default();
-        acts_of(kind).iter().copied().zip(counts).collect()
+        acts_in(self.imitates_system, kind).iter().copied().zip(counts).collect()
     }
 
     /// The number of these acts that no fault has caused.
@@ -103,7 +116,8 @@ impl Acts {
         // Faults of one storm may overlap, and their act counts once for the storm.
         let mut claimed_by = None;
         for fault in &self.active {
-            let Some(place) = acts_of(fault.kind).iter().position(|own| *own == act) else { continue };
+            let acts = acts_in(self.imitates_system, fault.kind);
+            let Some(place) = acts.iter().position(|own| *own == act) else { continue };
             if claimed_by != Some(fault.source) && fault.hits(from, to) {
                 self.of_faults.entry(fault.source).or_default()[place] += 1;
                 claimed_by = Some(fault.source);
@@ -168,9 +182,13 @@ impl Acts {
             self.count(Act::PreCandidacy, record.node, record.node);
         }
 
-        // A leader also steps down by an order, or because it is no longer a voter.
+        // A leader also steps down by an order, because it is no longer a voter, or for a failed write.
         let has_led_this_term = places.leads(node) && places.term(node) == term;
         let is_ordered = record.cause.is_some() && record.cause == self.last_start;
+        let fails_writes = |fault: &ActiveFault| {
+            matches!(fault.kind, ActionKind::DiskFull | ActionKind::WriteErrors) && fault.nodes.contains(node)
+        };
+        let is_ordered = is_ordered || self.imitates_system && self.active.iter().any(fails_writes);
         if has_led_this_term && !is_ordered && places.members(node).voters.contains(node) {
             self.count(Act::Resigned, record.node, record.node);
         }

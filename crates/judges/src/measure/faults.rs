@@ -63,7 +63,12 @@ fn why_skipped(fault: &Fault, came: bool, plan: &Plan) -> &'static str {
     let may_wait = |it: &Action| {
         matches!(it, Action::Hang(_)) || plan.cluster.rpc.forward && matches!(it, Action::OperatorAt(_))
     };
+    let has_autopilot = plan.cluster.system.is_some_and(|system| system.operations().has_autopilot);
+    let waits_for_autopilot = has_autopilot && matches!(fault.action, Action::Promote(_));
     match (fault.start, asks, exists) {
+        (start, ..) if waits_for_autopilot && (came || matches!(start, Start::At(_))) => {
+            "Autopilot did not find the learner healthy for 10s, or there was no leader"
+        }
         (Start::At(_), true, true) if plan.actions().any(may_wait) => "the request reached no working leader",
         (Start::At(_), true, true) => "there was no leader to ask; `OperatorAt` asks another node",
         (Start::At(_), ..) if matches!(hits, Hits::Nodes(Target::Leader)) => "there was no leader",
@@ -79,16 +84,16 @@ fn why_skipped(fault: &Fault, came: bool, plan: &Plan) -> &'static str {
 
 /// The kind and the targets of a fault that asks for this change.
 fn fault_of(change: Change) -> (ActionKind, NodeSet) {
-    let (action, node) = match change {
-        Change::AddLearner(node) => (ActionKind::AddLearner, node),
-        Change::Promote(node) => (ActionKind::Promote, node),
-        Change::Remove(node) => (ActionKind::Remove, node),
-        Change::Replace { old, .. } => (ActionKind::Replace, old),
-        Change::AddVoter(node) => (ActionKind::AddVoter, node),
-        Change::Demote(node) => (ActionKind::Demote, node),
-        Change::SetVoters(voters) => return (ActionKind::SetVoters, voters.into()),
+    let nodes = match change {
+        Change::AddLearner(node)
+        | Change::Promote(node)
+        | Change::Remove(node)
+        | Change::Replace { old: node, .. }
+        | Change::AddVoter(node)
+        | Change::Demote(node) => NodeSet::from_iter([node]),
+        Change::SetVoters(voters) => voters.into(),
     };
-    (action, NodeSet::from_iter([node]))
+    (change.action(), nodes)
 }
 
 /// A step of a membership change, worded as a fault's outcome.
@@ -208,7 +213,7 @@ impl Faults {
                 let fault = begun.copied().unwrap_or(latest);
                 self.set_outcome(fault, &outcome(step), record.time);
             }
-            Body::Transfer { to, step } => self.transfer(record.node, to, step, record.time),
+            Body::Transfer { to, step } => self.transfer(record, to, step),
             Body::RoleChanged { role: Role::Leader, term, .. } if term > self.led => {
                 self.led = term;
                 record.node.as_node().into_iter().for_each(|node| self.elected(node, record.time));
@@ -224,8 +229,13 @@ impl Faults {
 
     /// Handles a step of a leadership transfer. The transfer is done only once the successor leads.
     #[cold]
-    fn transfer(&mut self, leader: Address, to: NodeId, step: TransferStep, now: Time) {
-        let latest = self.latest_request(ActionKind::Transfer, NodeSet::from_iter([to]));
+    fn transfer(&mut self, record: &Record, to: NodeId, step: TransferStep) {
+        let (leader, now) = (record.node, record.time);
+
+        // A real system takes a `StepDown` for a transfer.
+        let cause = self.begun.last().copied().filter(|_| record.cause == self.latest);
+        let resignation = cause.filter(|place| self.all[*place].action == ActionKind::StepDown);
+        let latest = resignation.or(self.latest_request(ActionKind::Transfer, NodeSet::from_iter([to])));
         if let Some(leader) = leader.as_node() {
             self.orders.handover((now, leader), to, step, latest);
         }

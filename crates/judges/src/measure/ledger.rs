@@ -462,11 +462,13 @@ impl Ledger {
                 |it: &&Stretch| it.channel == channel && action.is_none_or(|_| self.action(it.by) == action);
             self.marks.iter().rfind(fits).map(|mark| mark.by)
         };
-        let full = || last(Channel::Disk(node), Some(ActionKind::DiskFull));
+        let on_disk = |action| last(Channel::Disk(node), Some(action));
+        let full = || on_disk(ActionKind::DiskFull).or_else(|| on_disk(ActionKind::WriteErrors));
         match reason {
             StopReason::DiskFull => full(),
-            StopReason::Unrecoverable => last(Channel::Disk(node), Some(ActionKind::Rot))
+            StopReason::Unrecoverable => on_disk(ActionKind::Rot)
                 .or_else(|| last(Channel::Log(node), None))
+                .or_else(|| last(Channel::Process(node), Some(ActionKind::Wipe)))
                 .or_else(full),
             StopReason::Panicked => last(Channel::Log(node), None),
         }

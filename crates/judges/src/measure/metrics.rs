@@ -101,7 +101,7 @@ impl Metrics {
             tenures: Tenures::new(plan),
             pre_votes: PreVotes::default(),
             faults: Faults::new(plan),
-            acts: Acts::new(),
+            acts: Acts::new(plan),
             operations: Log::new(plan),
             standstills: Standstills::new(threshold.min(NOTICEABLE_WAIT)).for_plan(plan),
             threshold,

@@ -16,6 +16,12 @@ pub struct NoTransfers {
     pub leads: u64,
     /// The target was not a voter.
     pub no_voter: u64,
+    /// The imitated system has no such call.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub no_such_call: u64,
+    /// The imitated system found the target down or behind.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub not_ready: u64,
 }
 
 /// Membership changes that were not begun, by reason.
@@ -45,6 +51,20 @@ pub struct NoChanges {
     pub nobody_left: u64,
     /// Too few of the remaining voters answered to form a quorum.
     pub no_quorum: u64,
+    /// The imitated system has no such call.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub no_such_call: u64,
+    /// Too few voters had been connected for as long as etcd requires.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub too_soon: u64,
+    /// A leader of TiKV would have lost its own vote.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub own_vote: u64,
+}
+
+/// Only a real system has some of the reasons, so other reports leave them out.
+const fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 /// Membership changes that were given up, by reason.
@@ -68,17 +88,21 @@ impl NoTransfers {
             NoTransfer::HandingOver => &mut self.handing_over,
             NoTransfer::Leads => &mut self.leads,
             NoTransfer::NoVoter => &mut self.no_voter,
+            NoTransfer::NoSuchCall => &mut self.no_such_call,
+            NoTransfer::NotReady => &mut self.not_ready,
         } += 1;
     }
 
     /// Each reason with its count.
-    pub fn by_reason(&self) -> [(NoTransfer, u64); 5] {
+    pub fn by_reason(&self) -> [(NoTransfer, u64); 7] {
         [
             (NoTransfer::NotLeader, self.not_leader),
             (NoTransfer::Down, self.down),
             (NoTransfer::HandingOver, self.handing_over),
             (NoTransfer::Leads, self.leads),
             (NoTransfer::NoVoter, self.no_voter),
+            (NoTransfer::NoSuchCall, self.no_such_call),
+            (NoTransfer::NotReady, self.not_ready),
         ]
     }
 }
@@ -101,11 +125,14 @@ impl NoChanges {
             NoChange::NoVoter => &mut self.no_voter,
             NoChange::NobodyLeft => &mut self.nobody_left,
             NoChange::NoQuorum => &mut self.no_quorum,
+            NoChange::NoSuchCall => &mut self.no_such_call,
+            NoChange::TooSoon => &mut self.too_soon,
+            NoChange::OwnVote => &mut self.own_vote,
         } += 1;
     }
 
     /// Each reason with its count.
-    pub fn by_reason(&self) -> [(NoChange, u64); 12] {
+    pub fn by_reason(&self) -> [(NoChange, u64); 15] {
         [
             (NoChange::NotLeader, self.not_leader),
             (NoChange::Down, self.down),
@@ -119,6 +146,9 @@ impl NoChanges {
             (NoChange::NoVoter, self.no_voter),
             (NoChange::NobodyLeft, self.nobody_left),
             (NoChange::NoQuorum, self.no_quorum),
+            (NoChange::NoSuchCall, self.no_such_call),
+            (NoChange::TooSoon, self.too_soon),
+            (NoChange::OwnVote, self.own_vote),
         ]
     }
 }

@@ -48,10 +48,11 @@ pub use language::language;
 pub use nearest::nearest;
 pub use patch::{patched, with_sites};
 pub use problem::{Errors, Problem, USUAL_WIDTH, Warning};
+pub use released::{predates_transport_of_systems, with_datagrams};
 pub use stated::Edit;
 pub use study::{Fetch, read_study, read_study_for};
 pub use validate::is_possible;
-pub use validate::{RefusedTimers, runs_in_memory};
+pub use validate::{RealTimers, RefusedTimers, runs_in_memory};
 pub use write::write;
 
 use described::Shape;
@@ -126,7 +127,8 @@ fn understand(
     implementation: Option<Implementation>,
     limit: fn(&Plan, &mut Notes<'_>),
 ) -> Result<(Plan, Vec<Warning>), Errors> {
-    meaning_of(text, Language::Scenario, |shape, notes| {
+    meaning_of(text, Language::Scenario, |mut shape, notes| {
+        released::keep_transport(&mut shape, text, notes);
         let mut plan = validate::plan(shape, implementation, notes);
         released::keep_verdict(&mut plan, text);
         if notes.is_clean() {

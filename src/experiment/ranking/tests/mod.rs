@@ -11,7 +11,7 @@ use crate::experiment::metric::{MISSED_GOAL, Unit, WHOLE};
 use crate::experiment::{Metric, guarantees};
 use squall_core::plan::System;
 use squall_core::time::Duration;
-use squall_language::scenario::RefusedTimers;
+use squall_language::scenario::{RealTimers, RefusedTimers};
 
 const SEEDS: usize = 20;
 
@@ -50,7 +50,8 @@ fn in_own_unit(metric: Metric, figure: f64) -> u64 {
 }
 
 pub(crate) fn etcd_refusal() -> Option<RefusedTimers> {
-    RefusedTimers::of(System::Etcd, Duration::from_millis(100), Duration::from_millis(200))
+    let millis = Duration::from_millis;
+    RealTimers::new(millis(100), (millis(200), millis(400))).refusal(System::Etcd)
 }
 
 impl Sweep {

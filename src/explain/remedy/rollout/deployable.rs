@@ -11,13 +11,10 @@ use crate::explain::remedy::Setting;
 use crate::import::spelling::{self, Edit, Key, Values};
 use squall_core::plan::{Plan, System};
 use squall_core::time::Duration;
-use squall_language::scenario::RefusedTimers;
+use squall_language::scenario::RealTimers;
 
 /// A millisecond in nanoseconds.
 const MILLISECOND: u64 = 1_000_000;
-
-/// Consul and Nomad do not start with a greater multiplier.
-const GREATEST_MULTIPLIER: u64 = 10;
 
 /// The default lease of TiKV.
 const TIKV_LEASE: Duration = Duration::from_secs(9);
@@ -45,7 +42,9 @@ pub(crate) fn stopovers(system: System) -> Vec<Setting> {
     if !uses_hashicorp_raft(system) {
         return choices(system);
     }
-    (1..=GREATEST_MULTIPLIER).map(|multiplier| in_proportion(system, 1_000 * multiplier)).collect()
+    (1..=RealTimers::GREATEST_MULTIPLIER)
+        .map(|multiplier| in_proportion(system, 1_000 * multiplier))
+        .collect()
 }
 
 /// The timers with this election timeout, in the proportions of the system's defaults.
@@ -88,8 +87,7 @@ impl Stage {
 
     /// Whether the system has such settings, and starts with them.
     pub(crate) fn is_accepted(self, system: System) -> bool {
-        timer_values(system, self.timers).is_some()
-            && self.lease.is_none_or(|lease| lease <= longest_tikv_lease(self.timers))
+        real(self.timers).with_lease(self.lease, tikv_tick(self.timers)).refusal(system).is_none()
     }
 
     /// The edits that lead from the settings of the plan `before` to these. Of timers, lease
@@ -171,35 +169,35 @@ fn needed_timer_values(plan: &Plan, system: System, timers: Setting) -> Values {
 
 /// The system's values for these timers; `None` if it has no such settings, or would refuse them.
 fn timer_values(system: System, timers: Setting) -> Option<Values> {
-    let millis = Millis::exactly(timers)?;
-    match system {
-        System::Etcd if suit_etcd(timers) => Some(vec![
+    if real(timers).refusal(system).is_some() {
+        return None;
+    }
+
+    // A multiplier of 1 gives an election timeout of 1 s.
+    let millis = Millis::of(timers);
+    let multiplier = |key| vec![(key, (millis.least / 1_000).to_string())];
+    Some(match system {
+        System::Etcd => vec![
             (spelling::HEARTBEAT_INTERVAL, millis.heartbeat.to_string()),
             (spelling::ELECTION_TIMEOUT, millis.least.to_string()),
-        ]),
-        // PD embeds etcd, and so has its limits.
-        System::Pd if suit_etcd(timers) => Some(vec![
+        ],
+        System::Pd => vec![
             (spelling::PD_TICK, quoted_millis(timers.heartbeat)),
             (spelling::PD_ELECTION, quoted_millis(timers.least)),
-        ]),
-        System::Consul => multiplier_value(spelling::CONSUL_MULTIPLIER, millis, GREATEST_MULTIPLIER),
-        System::Nomad => multiplier_value(spelling::NOMAD_MULTIPLIER, millis, GREATEST_MULTIPLIER),
-        System::Vault => multiplier_value(spelling::VAULT_MULTIPLIER, millis, u64::MAX),
-        System::Tikv if millis.heartbeat < millis.least && millis.least < millis.most => {
-            Some(tikv_values(timers))
-        }
-        _ => None,
-    }
+        ],
+        System::Consul => multiplier(spelling::CONSUL_MULTIPLIER),
+        System::Nomad => multiplier(spelling::NOMAD_MULTIPLIER),
+        System::Vault => multiplier(spelling::VAULT_MULTIPLIER),
+        System::Tikv => tikv_values(timers),
+        _ => return None,
+    })
 }
 
-/// Whether etcd can have these timers. Its timeouts always range up to twice the one that is set.
-fn suit_etcd(timers: Setting) -> bool {
-    timers.most == timers.least.saturating_mul(2)
-        && RefusedTimers::of(System::Etcd, timers.heartbeat, timers.least).is_none()
+const fn real(timers: Setting) -> RealTimers {
+    RealTimers::new(timers.heartbeat, (timers.least, timers.most))
 }
 
 /// Timers in whole milliseconds.
-#[derive(Clone, Copy, PartialEq, Eq)]
 struct Millis {
     heartbeat: u64,
     least: u64,
@@ -215,22 +213,6 @@ impl Millis {
             most: timers.most.nanos() / MILLISECOND,
         }
     }
-
-    /// These timers; `None` if one is not a whole number of milliseconds.
-    fn exactly(timers: Setting) -> Option<Self> {
-        let times = [timers.heartbeat, timers.least, timers.most];
-        times.iter().all(|time| time.nanos().is_multiple_of(MILLISECOND)).then(|| Self::of(timers))
-    }
-}
-
-/// The multiplier of hashicorp/raft that gives these timers, as the value of `key`; `None` if no multiplier
-/// up to `greatest` does.
-fn multiplier_value(key: Key, timers: Millis, greatest: u64) -> Option<Values> {
-    // A multiplier of 1 gives a heartbeat of 100 ms, and timeouts of 1 to 2 s.
-    let multiplier = timers.least / 1_000;
-    let its_timers =
-        Millis { heartbeat: 100 * multiplier, least: 1_000 * multiplier, most: 2_000 * multiplier };
-    (timers == its_timers && multiplier <= greatest).then(|| vec![(key, multiplier.to_string())])
 }
 
 /// TiKV's values for these timers: the length of a tick, and each timer as a number of ticks.
@@ -268,12 +250,8 @@ fn lease_value(lease: Duration) -> (Key, String) {
 
 /// The lease that goes with these timers, if the system has a setting for it.
 fn usual_lease(system: System, timers: Setting) -> Option<Duration> {
-    (system == System::Tikv).then(|| longest_tikv_lease(timers).min(TIKV_LEASE))
-}
-
-/// The longest lease with which TiKV starts: the lease has to end a tick before the election timeout.
-fn longest_tikv_lease(timers: Setting) -> Duration {
-    Duration::from_nanos(timers.least.nanos().saturating_sub(tikv_tick(timers).nanos()))
+    (system == System::Tikv)
+        .then(|| RealTimers::longest_lease(timers.least, tikv_tick(timers)).min(TIKV_LEASE))
 }
 
 /// For how long any leader of a plan may answer reads without having heard from a majority.

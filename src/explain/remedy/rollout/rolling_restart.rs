@@ -19,6 +19,7 @@ use squall_core::plan::{
     Tuning,
 };
 use squall_core::time::{Duration, Time};
+use squall_core::trace::ActionKind;
 use std::ops::Range;
 
 /// Clients are served worse if their outages or failures exceed those at both ends by this share.
@@ -166,7 +167,14 @@ impl RollingRestart<'_> {
         seeds: &Range<u64>,
         runner: &Runner,
     ) -> Option<Trials> {
-        let scripts = scripts(plan.cluster.voters, upset);
+        let mut scripts = scripts(plan.cluster.voters, upset);
+
+        // Vault's leader chooses its successor itself.
+        let names_none =
+            plan.cluster.system.is_some_and(|it| it.missing_call(ActionKind::Transfer).is_some());
+        if names_none && matches!(upset, Some(Upset::HandOver)) {
+            scripts.iter_mut().for_each(|script| script.upset = Some(Action::StepDown(Target::Leader)));
+        }
         let plans: Vec<Plan> = scripts.iter().map(|script| self.scripted(plan, new, script)).collect();
 
         let by_script = runner.runs(plan, &Vec::from_iter(&plans), seeds.clone())?;

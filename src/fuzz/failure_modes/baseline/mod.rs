@@ -92,6 +92,12 @@ impl Baseline {
         Ok(Self { file, command, table })
     }
 
+    /// Whether its real system runs without TCP, as it did by default in earlier releases.
+    pub(crate) fn lacks_tcp(&self) -> bool {
+        let plan = self.table.testbed.as_ref().map(|old| &old.plan);
+        plan.is_some_and(|plan| plan.cluster.system.is_some() && !plan.network.transport.is_tcp())
+    }
+
     /// Whether a comparison with this testbed has to make runs of its own.
     pub(crate) fn needs_runs_for(&self, testbed: &Testbed) -> bool {
         self.table.repeatable().is_some_and(|old| !old.with_load_of(testbed).runs_like(testbed))

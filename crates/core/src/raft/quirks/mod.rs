@@ -1,8 +1,9 @@
 //! Quirks: where Squall's Raft imitates other implementations. [`Quirks`](crate::replica::Quirks) lists them.
 //!
-//! Each is one line in the rule that it bends. Whatever needs more is here, in `pauses`, in `timers`, or in
-//! `snapshot/large.rs`.
+//! Each is one line in the rule that it bends. Whatever needs more is here, in `changes`, `pauses` or
+//! `timers`, or in `snapshot/large.rs`.
 
+mod changes;
 mod pauses;
 mod timers;
 
@@ -13,7 +14,7 @@ use super::message::Message;
 use super::node::Raft;
 use super::progress::Progress;
 use crate::ids::{Index, NodeId};
-use crate::replica::{Change, Members, NoChange, Role, System, VoteRefusal};
+use crate::replica::{Change, Members, NoChange, Role, VoteRefusal};
 
 /// An imitation of another implementation. Skip these lines to read Squall's own Raft.
 ///
@@ -92,19 +93,6 @@ impl Raft {
         };
         let matched = self.peers.place(node).map_or(0, |place| self.progress[place].matched().0);
         (matched < self.log.last().0 - self.log.last().0 / 10).then_some(NoChange::LearnerBehind)
-    }
-
-    /// Whether the imitated system refuses to add a member, even a learner, because the voters that answer
-    /// would be no quorum beside one more voter. A single voter may always add one.
-    pub(super) fn lacks_quorum_to_add(&self, members: Members, change: Change) -> bool {
-        let adds = matches!(change, Change::AddLearner(_) | Change::AddVoter(_));
-        if !adds || !self.options.quirks.system.is_some_and(System::checks_additions) {
-            return false;
-        }
-
-        let voters = members.voters.len();
-        let answering = members.voters.intersection(self.live_members()).len();
-        voters > 1 && 2 * answering <= voters + 1
     }
 
     /// `demote_old_voters`: these members, with the voters that leave as learners, unless their removal was

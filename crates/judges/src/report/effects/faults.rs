@@ -56,6 +56,7 @@ fn manner(kind: ActionKind, plan: &Plan) -> Manner {
         }
         Kind::WriteErrors => Acts("its nodes got nothing to store meanwhile"),
         Kind::QuotaAlarm => Acts("none of its nodes got a command while it led"),
+        Kind::StepDown if plan.resigns_by_transfer(kind) => Request,
         Kind::StepDown => Acts("none of its nodes was a running leader"),
         Kind::Campaign => Acts("its nodes were leading already, or not running"),
 

@@ -92,7 +92,7 @@ enum Kind {
     #[value(example = NewClusterId(Node(1)))]
     NewClusterId(Target),
     /// Machines lose power and their disks. At the end of the fault they start with an empty disk, and take
-    /// no part.
+    /// no part. A real system may let them rejoin.
     #[value(example = Wipe(Node(1)))]
     Wipe(Target),
     /// As `Wipe`, but the nodes vote and accept entries again. Safety is not required then.
@@ -168,13 +168,14 @@ enum Kind {
         costs: StateCosts,
     },
     /// Logs can't grow, but the nodes keep running: a leader refuses commands, a follower drops entries and
-    /// snapshots. Heartbeats and elections go on.
+    /// snapshots. Heartbeats and elections go on. Real systems differ.
     #[value(example = WriteErrors(Leader))]
     WriteErrors(Target),
     /// Nodes refuse the commands of clients. Replication, elections and reads that need no entry go on.
     #[value(example = QuotaAlarm(All))]
     QuotaAlarm(Target),
     /// Disks accept no more writes: the next one stops the node. At the end of the fault it starts again.
+    /// Real systems differ.
     #[value(example = DiskFull(Follower(1)))]
     DiskFull(Target),
     /// Disks report flushes as done that a crash undoes. Safety is not required then.
@@ -297,7 +298,8 @@ enum Kind {
     /// The leader is asked to transfer its leadership to this node.
     #[value(example = Transfer(Follower(1)))]
     Transfer(Target),
-    /// Those of these nodes that lead become followers at once, without a successor.
+    /// Those of these nodes that lead become followers at once, without a successor. A real system hands
+    /// over, or refuses.
     #[value(example = StepDown(Leader))]
     StepDown(Target),
     /// Followers give up on their leader, as if their election timeout had run out. Voters campaign; learners

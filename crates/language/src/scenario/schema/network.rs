@@ -15,7 +15,7 @@ use crate::scenario::help::Help;
 #[describe("network")]
 pub(in crate::scenario) struct Network {
     /// How messages travel.
-    #[value(off = Datagrams, example = Tcp)]
+    #[value(off = Datagrams, example = Tcp, inherited)]
     pub transport: Transport,
     /// Every link between nodes, unless `links` says otherwise.
     #[value(default = (), example = (loss: 0.001))]

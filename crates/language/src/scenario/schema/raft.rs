@@ -18,6 +18,7 @@ struct QuirkFields {
     #[value(inherited)]
     wait_for_own_disk: bool,
     /// Whether a leader sends entries again that a follower has acknowledged and then lost.
+    #[value(inherited)]
     resend_lost_entries: bool,
     /// How long a leader goes on without hearing from a majority.
     #[value(without = "twice the shortest election timeout", example = "500ms", range = > "0s".., limit = "above `heartbeat`; only with `check_quorum`")]

@@ -26,6 +26,7 @@ enum Product {
 type Settings = &'static [(&'static str, &'static str)];
 
 const ETCD_SERVER: Settings = &[
+    ("transport", "Tcp"),
     ("pre_vote", "true"),
     ("check_quorum", "true"),
     ("sticky", "true"),
@@ -52,6 +53,7 @@ const ETCD: Settings = &[
 const PD: Settings = &[("heartbeat", r#""500ms""#), ("election_timeout", r#"("3s", "6s")"#)];
 
 const HASHICORP: Settings = &[
+    ("transport", "Tcp"),
     ("pre_vote", "true"),
     ("check_quorum", "true"),
     ("sticky", "true"),
@@ -59,6 +61,8 @@ const HASHICORP: Settings = &[
     ("membership", "Single"),
     ("wait_for_own_disk", "true"),
     ("unchecked_changes", "true"),
+    // `replicateTo` in hashicorp/raft's `replication.go` steps back as far as a follower asks.
+    ("resend_lost_entries", "true"),
     ("only_voters_campaign", "true"),
     ("ignore_unknown_candidates", "true"),
     ("forward", "true"),
@@ -69,6 +73,7 @@ const MULTIPLIER_1: Settings = &[("heartbeat", r#""100ms""#), ("election_timeout
 const MULTIPLIER_5: Settings = &[("heartbeat", r#""500ms""#), ("election_timeout", r#"("5s", "10s")"#)];
 
 const TIKV: Settings = &[
+    ("transport", "Tcp"),
     ("heartbeat", r#""2s""#),
     ("election_timeout", r#"("10s", "20s")"#),
     ("pre_vote", "true"),

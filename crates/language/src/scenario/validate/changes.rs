@@ -19,7 +19,10 @@ pub(super) fn check(plan: &Plan, notes: &mut Notes<'_>) {
         if let Some((message, help)) = problem.filter(|_| !fault.refused) {
             let help = format!("{help}; or write `refused: true` if it is meant to be refused");
             notes.error(&FAULTS.item(place).field("do"), message, help);
-        } else if fault.refused && target(&fault.action).is_none() {
+        } else if fault.refused
+            && target(&fault.action).is_none()
+            && !plan.resigns_by_transfer(fault.action.kind())
+        {
             let help = "remove it; only changes of the members and transfers can be refused";
             notes.error(&FAULTS.item(place).field("refused"), "nobody can refuse this", help);
         }

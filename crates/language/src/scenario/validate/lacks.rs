@@ -13,7 +13,17 @@ pub(super) fn warn(plan: &Plan, notes: &mut Notes<'_>) {
 
     let faults = (0..plan.faults.len()).map(|place| FAULTS.item(place));
     let storms = (0..plan.storms.len()).map(|place| STORM.item(place));
-    for (path, action) in faults.chain(storms).zip(plan.actions()) {
+    for (place, (path, action)) in faults.chain(storms).zip(plan.actions()).enumerate() {
+        let is_meant = plan.faults.get(place).is_some_and(|fault| fault.refused);
+        if let Some(system) = plan.cluster.system.filter(|_| !is_meant)
+            && let Some(call) = system.missing_call(action.kind())
+        {
+            notes.warn(
+                &path.field("do"),
+                format!("{} {}, so this is refused", system.name(), call.why),
+                call.help,
+            );
+        }
         if let Some(lack) = Lack::of_fault(plan, action) {
             notes.warn(&path.field("do"), lack.why, lack.help);
         }

@@ -40,7 +40,7 @@ pub use cost_estimate::runs_in_memory;
 pub(super) use overlaps::overlapping;
 pub use possible::is_possible;
 pub(super) use profile::profile;
-pub use real_timers::RefusedTimers;
+pub use real_timers::{RealTimers, RefusedTimers};
 
 use super::notes::Notes;
 use super::path::{CLUSTER, FAULTS, Path};
@@ -69,6 +69,7 @@ pub(super) fn plan(
     about(&scenario.about, notes);
     prose("demand", scenario.demand.as_deref().unwrap_or_default(), notes);
     sites::check(&mut scenario, notes);
+    real_timers::derive_heartbeat(&mut scenario.cluster, notes);
     let mut actions =
         scenario.faults.iter().map(|fault| &fault.r#do).chain(scenario.storm.iter().map(|storm| &storm.r#do));
     let orders_snapshots = actions.any(|action| matches!(action, Action::TakeSnapshot(_)));
@@ -150,7 +151,6 @@ fn warn_about_valid(plan: &Plan, notes: &mut Notes<'_>) {
     names::unused(plan, notes);
     lacks::warn(plan, notes);
     real_timers::warn(plan, notes);
-    network::missing_tcp(plan, notes);
 }
 
 fn fault(it: super::schema::Fault) -> Fault {

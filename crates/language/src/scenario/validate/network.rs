@@ -2,11 +2,11 @@
 
 use super::{node, sites};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::{CLUSTER, NETWORK, Path};
+use crate::scenario::path::{NETWORK, Path};
 use crate::scenario::schema::{self, NodeOrSite, Site};
 use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{self, Action, Clients, Link, Network, Plan};
+use squall_core::plan::{self, Clients, Link, Network};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 
@@ -124,18 +124,5 @@ pub(super) fn duplicates(network: &Network, clients: Option<&Clients>, notes: &m
         let message = "without sessions a duplicated request of a client would be carried out twice";
         let help = "add `sessions: true` to `clients`, or remove it";
         notes.error(&NETWORK.field("clients").field("duplicate"), message, help);
-    }
-}
-
-/// Warns if single messages of a real system are lost or corrupted, unless the author has asked for that.
-pub(super) fn missing_tcp(plan: &Plan, notes: &mut Notes<'_>) {
-    let Some(system) = plan.cluster.system else { return };
-    let is_chosen = notes.is_written(&NETWORK.field("transport")) || plan.found.is_some();
-    let damages = |action: &Action| matches!(action, Action::Lose { .. } | Action::Corrupt { .. });
-
-    if !is_chosen && (plan.has_lossy_link() || plan.actions().any(damages)) {
-        let message =
-            format!("{} uses TCP, but here lost or corrupted messages are not sent again", system.name());
-        notes.warn(&CLUSTER.field("like"), message, "write `network: (transport: Tcp)`");
     }
 }

@@ -55,7 +55,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         ),
         Event::TransferBegun | Event::TransferAsked | Event::TransferAborted | Event::TransferRefused => {
             unless(
-                some(Action::transfers),
+                plan.actions().any(|it| it.transfers() || plan.resigns_by_transfer(it.kind())),
                 "nobody asks for a transfer",
                 "add a `Transfer` to `faults` or `storm`",
             )
