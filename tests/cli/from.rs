@@ -2,6 +2,7 @@
 
 use super::{common, exits, path, squall, stderr, stdout, without_checksum, written};
 use crate::common::some_of;
+use squall_core::plan::{Network, Transport};
 use std::fs;
 use std::process::Output;
 
@@ -51,7 +52,7 @@ fn each_recipe_fits_slower_timers_and_passes_with_faster_ones() {
             assert_eq!(plan.expectations, recipe.expectations, "{name}");
             assert_eq!(
                 (plan.cluster.spares, &plan.network),
-                (recipe.cluster.spares, &recipe.network),
+                (recipe.cluster.spares, &Network { transport: Transport::Tcp, ..recipe.network.clone() }),
                 "{name}"
             );
             let (_folder, adapted) = written(stdout(&output));

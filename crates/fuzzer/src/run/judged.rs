@@ -113,12 +113,12 @@ impl<'plan> Run<'plan, '_> {
 }
 
 /// A finished run, which [`Run::judge`] returns. [`JudgedRun::report`] tells all that it showed.
-///
-/// The fields are for Squall's own crates, and may change in any release.
 pub struct JudgedRun<'plan> {
     /// The judges, which have seen the whole run.
+    #[doc(hidden)]
     pub judges: Judges,
     /// How the run ended. The caller may add what only it knows, such as the scenario's file.
+    #[doc(hidden)]
     pub outcome: Outcome,
     plan: Cow<'plan, Plan>,
     /// The time at which it was ended on purpose, if it was.
@@ -138,6 +138,7 @@ impl JudgedRun<'_> {
 }
 
 /// For Squall's own crates. These methods may change in any release.
+#[doc(hidden)]
 impl JudgedRun<'_> {
     /// The verdict alone, which is much cheaper than a report.
     pub fn assess(&self) -> Assessment {

@@ -84,6 +84,7 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Adds an observer, if there is one.
+    #[doc(hidden)]
     pub fn maybe_observed_by(self, observer: Option<&'run mut impl Observer>) -> Self {
         match observer {
             Some(observer) => self.observed_by(observer),
@@ -92,11 +93,13 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Calls `on_progress` after each of 200 equal parts of the simulated time.
+    #[doc(hidden)]
     pub fn with_progress(self, on_progress: &'run dyn Fn()) -> Self {
         Self { on_progress: Some(on_progress), ..self }
     }
 
     /// Makes the run differ from its scenario by this delay, to test a check of determinism.
+    #[doc(hidden)]
     pub fn disturbed_by(self, delay: impl Into<Option<Duration>>) -> Self {
         Self { disturbance: delay.into(), ..self }
     }

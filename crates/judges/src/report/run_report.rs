@@ -346,6 +346,7 @@ impl Report {
 }
 
 /// For Squall's own crates. These functions may change in any release.
+#[doc(hidden)]
 impl Report {
     /// The report on a run of `plan` that is over, without any [`Inquiries`].
     pub fn new(plan: &Plan, judges: &Judges, outcome: &Outcome) -> Self {
