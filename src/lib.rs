@@ -1,9 +1,14 @@
 //! Squall simulates a Raft cluster under faults. It reports whether the cluster stayed safe, how long its
 //! clients had no service, and why.
 //!
-//! Depend on it with `default-features = false`. The default feature, `program`, adds the command-line
-//! program and its report formats, which take minutes to compile with optimisation. The examples on this page
-//! don't need it.
+//! ```toml
+//! [dev-dependencies]
+//! squall = { path = "../squall", default-features = false }
+//! ```
+//!
+//! The default feature, `program`, takes minutes to compile, and the examples on this page don't need it. It
+//! adds the command-line program, which writes reports as text, HTML and JSON, sums up many seeds, and
+//! compares settings.
 //!
 //! # Replay a scenario with a seed
 //!
@@ -28,7 +33,7 @@
 //! [`Fuzzer`] keeps the scenario's cluster, clients and expectations, and draws the faults.
 //!
 //! ```
-//! # let text = squall::scenario::shipped::find("leader-crash")[0].text;
+//! let text = squall::scenario::shipped::find("leader-crash")[0].text;
 //! let found = squall::Fuzzer::new(text)?.with_seeds(0..30).run();
 //!
 //! for mode in found.failure_modes.iter().filter(|mode| mode.failed > 0) {
@@ -72,6 +77,8 @@
 //! # use squall::raft::RaftSoftware as MyRaft;
 //! squall::testing::Storm::over(&MyRaft).fuzz("quick", 0..3);
 //! ```
+//!
+//! `quick` is a profile of random runs; `docs/fuzzing.md` lists the others.
 //!
 //! [`Run::over`] and [`Fuzzer::over`] give you one run and the table of failure modes. Both refuse a scenario
 //! that asks for a feature which your software [lacks](replica::Software::lacks).
