@@ -51,6 +51,11 @@ fn storm(seed: u64) -> Plan {
         let id = Some(format!("fault {place}"));
         plan.faults.push(Fault { id, start, spread, end, action, refused: false });
     }
+    expect_everything(&mut plan, draw);
+    plan
+}
+
+fn expect_everything(plan: &mut Plan, mut draw: impl FnMut(u64) -> u64) {
     let at_least = Rate::new(0.9).expect("a rate");
     let (bound, clients) = (ms(300), None);
     let goodput = Goodput { share: at_least, before: Moment::At(Time::ZERO + ms(2500)) };
@@ -95,7 +100,6 @@ fn storm(seed: u64) -> Plan {
         ]);
     }
     plan.expectations.extend([3, 6, 9].map(Expectation::TermAtMost));
-    plan
 }
 
 #[test]

@@ -21,9 +21,6 @@ pub(crate) fn claims_features(implementation: Implementation) -> bool {
 /// The rules for single steps that the software has to keep in a random run.
 pub(crate) fn strictness(plan: &Plan, tested: Tested) -> Strict {
     let implementation = plan.cluster.implementation;
-    let mut strict = Strict::default();
-    strict.defences = true;
-    strict.steps = implementation != Implementation::OmniPaxos;
 
     // The promises of most options are measured in election timeouts.
     let follows_timers = tested.timers == Timers::Drawn;
@@ -33,6 +30,10 @@ pub(crate) fn strictness(plan: &Plan, tested: Tested) -> Strict {
     let ignores_settings = is_configured
         && implementation.is_guest()
         && !adapters::of(implementation).offers().contains(&"Configure");
-    strict.options = follows_timers && !ignores_settings && claims_features(implementation);
-    strict
+    Strict {
+        steps: implementation != Implementation::OmniPaxos,
+        options: follows_timers && !ignores_settings && claims_features(implementation),
+        defences: true,
+        safety: false,
+    }
 }

@@ -111,14 +111,14 @@ fn causes(outage: &ClientOutage, report: &Report) -> String {
         [Some(without), Some(with)]
             if without.length.min(with.length).saturating_mul(NOTABLE_PART) < outage.length() =>
         {
-            vec![reason(if without.length > with.length { &without.main } else { &with.main })]
+            vec![reason(if without.length > with.length { without.main } else { with.main })]
         }
         [Some(without), Some(with)] => {
-            let election = format!("{} without a leader: {}", short(without.length), reason(&without.main));
-            let rest = format!("{} with a leader: {}", short(with.length), reason(&with.main));
+            let election = format!("{} without a leader: {}", short(without.length), reason(without.main));
+            let rest = format!("{} with a leader: {}", short(with.length), reason(with.main));
             if without.main.place < with.main.place { vec![election, rest] } else { vec![rest, election] }
         }
-        [without, with] => without.or(with).iter().map(|part| reason(&part.main)).collect(),
+        [without, with] => without.or(with).iter().map(|part| reason(part.main)).collect(),
     };
     if outage.served_reads {
         lines.push("writes were not served, but some reads were".into());

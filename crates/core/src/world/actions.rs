@@ -179,8 +179,7 @@ impl<O: Observer> World<'_, O> {
                 }
             }
             Action::DiskStall(_) => {
-                let ends_flush = host.disk_mut().unstall();
-                if ends_flush {
+                if host.disk_mut().unstall() {
                     self.with_host(node.slot(), Host::end_flush);
                 }
                 self.finish_hung_stops(node);

@@ -29,8 +29,7 @@ impl History<'_> {
 
     /// The options of Raft that a node has at this time.
     pub(crate) fn options(&self, node: NodeId, at: Time) -> Options {
-        let options = options_at(self.plan, self.faults.iter().copied(), node, at);
-        options
+        options_at(self.plan, self.faults.iter().copied(), node, at)
     }
 
     /// The settings of each node at the start, and those that faults have made by this time.

@@ -123,26 +123,31 @@ pub(super) fn plan(
         passes_untested: false,
     };
     adapters::leave_to_library(&mut plan, notes);
-    if !notes.are_in_part() {
-        changes::check(&plan, notes);
-        waits::changes(&plan, notes);
-    }
-    if notes.is_clean() {
-        warn_about_valid(&plan, notes);
-    }
-    duplicate_faults::warn(&plan, &may_overlap, notes);
-    drifts::check(&plan, &may_overlap, notes);
-    hosts::check_faults(&plan, notes);
-    settle::quorum(&plan, notes);
-    expectations::check(&plan, notes);
-    doubtful_changes::leader_all_along(&plan, notes);
-    cluster::doubtful_votes(&plan, notes);
+    check_whole(&plan, &may_overlap, notes);
     cluster::doubtful_reads(&plan, &written_nodes, notes);
     load::doubtful_retries(&plan, notes);
     if !notes.are_in_part() {
         adapters::check(&plan, implementation.is_some(), notes);
     }
     plan
+}
+
+/// Checks what the parts of a plan say together. `may_overlap` has an entry for each fault.
+fn check_whole(plan: &Plan, may_overlap: &[bool], notes: &mut Notes<'_>) {
+    if !notes.are_in_part() {
+        changes::check(plan, notes);
+        waits::changes(plan, notes);
+    }
+    if notes.is_clean() {
+        warn_about_valid(plan, notes);
+    }
+    duplicate_faults::warn(plan, may_overlap, notes);
+    drifts::check(plan, may_overlap, notes);
+    hosts::check_faults(plan, notes);
+    settle::quorum(plan, notes);
+    expectations::check(plan, notes);
+    doubtful_changes::leader_all_along(plan, notes);
+    cluster::doubtful_votes(plan, notes);
 }
 
 /// The warnings that only make sense for a plan without errors.
