@@ -216,8 +216,8 @@ fn a_deaf_voter_counts_as_up() {
 
 #[test]
 fn a_new_voter_lags_while_all_commits_wait_for_its_snapshot() {
-    let cluster = r#"like: Tikv, spares: 1,
-        raft: (unchecked_changes: true, snapshot_every: 5000, snapshot_transfer: "30s")"#;
+    let cluster = r#"spares: 1, raft: (heartbeat: "500ms", election_timeout: ("5s", "10s"),
+        check_quorum: true, snapshot_every: 5000, snapshot_transfer: "30s")"#;
     let faults = r#"(at: "20s", do: Crash(Node(3))), (at: "25s", do: AddVoter(Node(4))),"#;
     for (more, ends) in [("", true), (r#"(at: "40s", do: Crash(Node(2)))"#, false)] {
         let report = report_of(&scenario(cluster, &format!("{faults} {more}"), 0));
