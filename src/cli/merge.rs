@@ -14,7 +14,7 @@ use crate::fuzz::campaign::{
     Campaign, Findings, Folder, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::fuzz::failure_modes::{TableReport, follow_up, run_as_written};
+use crate::fuzz::failure_modes::{Baseline, TableReport, follow_up, run_as_written};
 use crate::render::page::Detail;
 use crate::system::build;
 use crate::system::files::kinds::Kind;
@@ -167,6 +167,14 @@ fn merge_table(
     if arguments.gate.option_for_baseline().is_some() && !can_repeat {
         return Err(Failure::bad_input(
             "a baseline needs results of this version\nhelp: repeat the shards, or use `squall diff`",
+        ));
+    }
+    if baseline.as_ref().is_some_and(Baseline::lacks_tcp) && scenario::with_datagrams(&header.text).is_some()
+    {
+        return Err(Failure::bad_input(
+            "the baseline has no TCP, but these shards ran with it\n\
+             help: save the baseline again, or repeat the shards with\n      \
+             `--set network.transport=Datagrams`",
         ));
     }
 

@@ -170,3 +170,16 @@ fn a_sample_of_the_harmful_settings_is_proved_and_fails_the_gate() {
         assert_eq!(mutations::gate(&harm.texts, 0).0, 3, "{setting}: {}", harm.proof);
     }
 }
+
+#[test]
+fn shards_with_tcp_are_not_compared_with_a_baseline_without_it() {
+    let cluster = Cluster::new("like: Etcd, voters: 3", "");
+    let (baseline, shards) = (cluster.path("baseline.json"), cluster.path("out"));
+    let (accepted, round) = (Cluster::accepting_all(), cluster.rounds(1));
+    cluster.fuzz(&[&round, &accepted, "--set=network.transport=Datagrams", "--save-baseline", &baseline]);
+    cluster.fuzz(&["--seeds=0..2", "--shard=1/1"]);
+
+    let merged = squall(["merge", &shards, "--baseline", &baseline]);
+    exits(&merged, 2);
+    assert!(String::from_utf8_lossy(&merged.stderr).contains("the baseline has no TCP"), "{merged:?}");
+}
