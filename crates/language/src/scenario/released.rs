@@ -60,7 +60,9 @@ fn names_transport(notes: &Notes<'_>) -> bool {
 /// its number.
 fn is_at_most(version: &str, release: [u64; 3]) -> bool {
     let numbers = version.split(' ').take(1).flat_map(|number| number.split('.')).map(str::parse);
-    numbers.collect::<Result<Vec<u64>, _>>().is_ok_and(|numbers| numbers[..] <= release[..])
+    numbers
+        .collect::<Result<Vec<u64>, _>>()
+        .is_ok_and(|numbers| numbers.len() == 3 && numbers[..] <= release[..])
 }
 
 /// A run that Squall has written down as a scenario.
