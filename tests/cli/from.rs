@@ -143,6 +143,8 @@ fn the_defaults_of_each_system_survive_a_crash() {
         );
         let mut by_word = common::plan(&word).cluster;
         by_word.written_as.clone_from(&plan.cluster.written_as);
+        // An import states TiKV's lease, which has to fit its timers. With `like`, it follows them.
+        by_word.raft.quirks.max_lease = plan.cluster.raft.quirks.max_lease;
         assert_eq!(by_word, plan.cluster, "the word alone brings the same defaults");
         let report = common::report(&plan, 1);
         assert_eq!(

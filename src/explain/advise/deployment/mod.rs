@@ -341,7 +341,7 @@ mod tests {
     #[test]
     #[ignore = "slow"]
     fn advice_against_a_pause_agrees_with_all_runs() {
-        agrees_with_all_runs(System::Consul, "", r#"for: "2s", do: Pause(Leader)"#);
+        agrees_with_all_runs(System::Consul, "transport: Datagrams", r#"for: "2s", do: Pause(Leader)"#);
     }
 
     #[test]
