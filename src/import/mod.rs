@@ -139,12 +139,22 @@ fn warn_of_other_files(
 ) {
     let has_unread_mount = warn_of_mounts(settings, files, system, members);
     let is_only_file = files.len() == 1;
+    let maps = settings.all().filter(|kind| kind.name == "kind" && kind.entry.value == "ConfigMap");
+    let maps = Vec::from_iter(maps.map(|kind| kind.part));
+    let names_of_maps =
+        settings.all().filter(|name| name.name == "metadata.name" && maps.contains(&name.part));
+    let names_of_maps = Vec::from_iter(names_of_maps.map(|name| name.entry.value.clone()));
     let names_unread_file = |setting: &&Setting| match setting.last() {
         // For etcd this is an error.
         name if mounts::FLAGS.contains(&name) => {
             setting.entry.form.is_flag() && is_only_file && system != System::Etcd && !has_unread_mount
         }
         "environment-file" | "env-file" | syntax::SOURCE => !is_imported(&setting.entry.value, files),
+        "name"
+            if setting.name.contains(".config-map-ref.") && names_of_maps.contains(&setting.entry.value) =>
+        {
+            false
+        }
         _ => setting.name.contains(".env-from.") && is_only_file,
     };
 

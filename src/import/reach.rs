@@ -30,6 +30,7 @@ pub(super) fn withhold(
         by_containers(system, &all),
         by_scripts_of_containers(&all),
         by_templates(files, &all),
+        by_overrides(&all),
     ];
     let verdicts = BTreeMap::from_iter(verdicts.into_iter().flatten());
     for setting in settings.all_mut() {
@@ -153,6 +154,20 @@ fn by_containers(system: System, all: &[&Setting]) -> Vec<Verdict> {
         }
     };
     all.iter().filter_map(|setting| Some((setting.number, Fate::Lost(why(setting)?)))).collect()
+}
+
+/// Compose merges its files, but an override's command, or its value with `!override` or `!reset`, replaces
+/// the whole value. Of two overrides the later one counts.
+fn by_overrides(all: &[&Setting]) -> Vec<Verdict> {
+    let marks = all.iter().filter(|setting| setting.entry.key == syntax::REPLACES);
+    let last_files = BTreeMap::from_iter(marks.map(|mark| (mark.entry.value.as_str(), mark.part.file)));
+
+    let is_replaced = |setting: &&&Setting| {
+        let key = setting.entry.list.as_ref().unwrap_or(&setting.entry.key);
+        let sections = key.match_indices('.').map(|(dot, _)| &key[..dot]).chain([key.as_str()]);
+        sections.filter_map(|section| last_files.get(section)).any(|file| *file != setting.part.file)
+    };
+    all.iter().filter(is_replaced).map(|setting| (setting.number, Fate::Replaced)).collect()
 }
 
 /// A container's script may change the variables that it inherits.

@@ -665,11 +665,12 @@ impl Settings {
 
     /// Of two settings with one key, the greater counts: that of the later file, and within a file the
     /// member's own rather than a shared one. But systemd's `EnvironmentFile` overrides the unit's own
-    /// variables in any order, and a container's own variables override those of a file.
+    /// variables in any order, and a container's own variables override those of a file or a config map.
     fn precedence(&self, setting: &Setting, has_environment_file: bool) -> (bool, bool, usize, bool) {
         let yields_to_file = has_environment_file && setting.entry.frame.starts_with(syntax::ENVIRONMENT);
         let is_in_file = setting.entry.form == Form::Variable && setting.part.number == 0;
-        let yields_to_container = is_in_file && !self.services.is_empty();
+        let is_in_map = setting.is_variable() && setting.name.strip_prefix("data.") == Some(setting.last());
+        let yields_to_container = is_in_map || is_in_file && !self.services.is_empty();
         (!yields_to_file, !yields_to_container, setting.part.file, self.chosen.contains(&setting.part))
     }
 

@@ -44,6 +44,10 @@ pub(super) const UNREAD: &str = "[unread]";
 /// The key of a file that a script reads with `.`, and whose variables it does not export.
 pub(super) const SOURCE: &str = "[source]";
 
+/// The key of the section that marks a value of Compose which replaces those of other files. Its value is the
+/// key of that value.
+pub(super) const REPLACES: &str = "[replaces]";
+
 /// The key of a word such as `$OPTIONS` among a server's arguments.
 pub(super) const UNKNOWN_ARGUMENTS: &str = "[arguments]";
 
@@ -78,6 +82,8 @@ pub(super) struct Entry {
     pub(super) is_quoted: bool,
     /// The variable in whose value a flag stands, as `OPTIONS` in an environment file.
     pub(super) holder: Option<String>,
+    /// The key of the YAML value among whose words it stands, such as `services.a.command`.
+    pub(super) list: Option<String>,
     /// `None` if nothing keeps it from the server.
     pub(super) fate: Option<Fate>,
 }
@@ -157,6 +163,7 @@ impl Entry {
             style: Style::Plain,
             is_quoted: false,
             holder: None,
+            list: None,
             fate: None,
         }
     }

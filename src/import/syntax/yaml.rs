@@ -5,7 +5,7 @@ use super::launch::introduces_script;
 use super::shell::{self, ETCD_ARGUMENT};
 use super::tokens;
 use super::{
-    COMMAND, Entry, Form, MOST_VALUES, Malformed, Style, Syntax, TOO_MANY, check_depth, check_key,
+    COMMAND, Entry, Form, MOST_VALUES, Malformed, REPLACES, Style, Syntax, TOO_MANY, check_depth, check_key,
     frame_below, joined, system_of,
 };
 use std::cell::OnceCell;
@@ -69,6 +69,8 @@ struct Node {
     /// The number of levels below it, with those behind aliases.
     height: usize,
     is_quoted: bool,
+    /// Whether it has one of Compose's tags `!override` and `!reset`.
+    is_unmerged: bool,
     frames: OnceCell<Frames>,
 }
 
@@ -92,7 +94,7 @@ enum Content {
 
 impl Node {
     const fn new(content: Content, line: usize) -> Self {
-        Self { content, line, height: 0, is_quoted: false, frames: OnceCell::new() }
+        Self { content, line, height: 0, is_quoted: false, is_unmerged: false, frames: OnceCell::new() }
     }
 
     fn frames(&self) -> &Frames {
@@ -142,6 +144,11 @@ impl Loader<'_> {
         check_depth(depth, line)?;
         let is_quoted =
             matches!(event, Event::Scalar(_, TScalarStyle::SingleQuoted | TScalarStyle::DoubleQuoted, ..));
+        let is_unmerged = matches!(
+            &event,
+            Event::Scalar(.., Some(tag)) | Event::SequenceStart(_, Some(tag)) | Event::MappingStart(_, Some(tag))
+                if ["override", "reset"].contains(&tag.suffix.as_str())
+        );
         let (content, anchor) = match event {
             Event::Alias(anchor) => {
                 let message = "this alias stands within its own anchor".into();
@@ -163,7 +170,7 @@ impl Loader<'_> {
         };
 
         // Aliases can make the tree deeper than the text is nested, so its height is checked as well.
-        let mut node = Node { is_quoted, ..Node::new(content, line) };
+        let mut node = Node { is_quoted, is_unmerged, ..Node::new(content, line) };
         let below = node.items().iter().chain(node.fields().iter().map(|(_, value)| value));
         node.height = below.map(|child| child.height + 1).max().unwrap_or(0);
         check_depth(node.height, line)?;
@@ -307,6 +314,9 @@ impl List {
 
         if COMMANDS.contains(&place.name()) || place.holds_etcd_arguments() {
             self.add_words(node, place)?;
+            for entry in &mut self.entries[first..] {
+                entry.list = Some(place.key.clone());
+            }
 
             // Such a list may also hold mappings, such as kubeadm's pairs of `name` and `value`.
             for item in node.items().iter().filter(|item| item.scalar().is_none()) {
@@ -494,7 +504,15 @@ impl List {
             ends_with_shell("command").then_some("args")
         };
 
+        // A service without an image overrides that of another file. Compose merges no commands.
+        let is_override =
+            section.strip_prefix("services.").is_some_and(|it| !it.contains('.')) && !is_service(node);
+
         for (name, value) in fields {
+            if value.is_unmerged || is_override && STARTS.contains(&name) {
+                self.push(Form::Section, REPLACES, &joined(section, name), value.line, place.part);
+            }
+
             let is_server = (section == "services" || is_old_compose) && is_service(value);
             let part = if is_server { self.begin_server(value, None) } else { place.part };
             self.add(
