@@ -31,8 +31,12 @@ pub(super) fn is_named(name: &str, output: &Output) -> bool {
     text(Language::Profile).or_else(|| text(Language::Scenario)).is_some_and(|text| is_scenario(&text))
 }
 
-/// Runs a file that names no transport without TCP, like its baseline. An upgrade is then no regression.
-fn keep_datagrams(testbed: &mut Testbed, file: &str, output: &Output) {
+/// Runs a file that names no transport without TCP, if its baseline has none. An upgrade is then no
+/// regression.
+fn keep_datagrams(testbed: &mut Testbed, baseline: Option<&Baseline>, file: &str, output: &Output) {
+    if !baseline.is_some_and(Baseline::lacks_tcp) {
+        return;
+    }
     let implementation = testbed.plan.cluster.implementation;
     let Some(variant) = with_datagrams(&testbed.text).and_then(|text| testbed.variant(&text, implementation))
     else {
@@ -62,9 +66,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let seeds = arguments.chosen_seeds(testbed.seeds_for_all())?;
 
     let baseline = arguments.gate.baseline(&testbed, file, output).map_err(refuse)?;
-    if baseline.as_ref().is_some_and(Baseline::lacks_tcp) {
-        keep_datagrams(&mut testbed, file, output);
-    }
+    keep_datagrams(&mut testbed, baseline.as_ref(), file, output);
     let text = testbed.text.as_str();
 
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
