@@ -16,7 +16,7 @@ fn profile(bug: &str, (settle, duration): (&str, &str), rate: u32, more: &str) -
 }
 
 fn fuzz(profile: &str, options: &[&str], folder: &Path) -> Output {
-    let (_folder, file) = written(profile.to_owned());
+    let (_folder, file) = written(profile);
     let output =
         without_regressions([&["fuzz", &file, "--out", folder.to_str().expect("plain")], options].concat());
     exits(&output, 1);
