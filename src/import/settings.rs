@@ -177,6 +177,12 @@ impl Setting {
         last(&self.name)
     }
 
+    /// The name of the service of Compose under which it stands.
+    fn service(&self) -> Option<&str> {
+        let key = self.entry.list.as_ref().unwrap_or(&self.entry.key);
+        Some(key.strip_prefix("services.")?.split_once('.')?.0)
+    }
+
     pub(super) fn is_variable(&self) -> bool {
         self.entry.form == Form::Variable || last(&self.entry.key).starts_with("ETCD_")
     }
@@ -637,7 +643,16 @@ impl Settings {
     /// Says for which member values are taken from here on.
     pub(super) fn choose(&mut self, parts: &[Part]) {
         self.chosen = parts.to_vec();
-        self.in_sight = self.with_parts(self.shared.clone(), parts);
+        self.in_sight = self.with_parts(self.shared_with(parts), parts);
+    }
+
+    /// The shared settings that apply to the member with these parts. An override of Compose applies only to
+    /// the service that it names.
+    fn shared_with(&self, parts: &[Part]) -> Vec<usize> {
+        let own = self.of_parts(parts).find_map(Setting::service);
+        let applies =
+            |number: &usize| own.zip(self.all[*number].service()).is_none_or(|(own, named)| own == named);
+        self.shared.iter().copied().filter(applies).collect()
     }
 
     /// Brings the settings of all members into sight again.
@@ -659,7 +674,7 @@ impl Settings {
     pub(super) fn of_member(&self, parts: &[Part]) -> Vec<&Setting> {
         // A service whose program is not known is no member, but it shares nothing with the members either.
         let is_shared = |number: &usize| parts.is_empty() || !self.services.contains(&self.all[*number].part);
-        let numbers = self.with_parts(self.shared.iter().copied().filter(is_shared).collect(), parts);
+        let numbers = self.with_parts(self.shared_with(parts).into_iter().filter(is_shared).collect(), parts);
         self.at(numbers.into_iter()).filter(|setting| setting.ignored.is_none()).collect()
     }
 
