@@ -189,7 +189,7 @@ pub mod plan {
     };
 
     // `expect`
-    pub use squall_core::plan::{Event, Expectation, Goodput, Moment, Premise, Span};
+    pub use squall_core::plan::{Event, Expectation, Goodput, Moment, Operations, Premise, Span};
 }
 
 /// What a run showed. Start at [`Report`](report::Report).

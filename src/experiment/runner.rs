@@ -256,8 +256,8 @@ mod tests {
                 cluster: (voters: 3, first_leader: 1, disk: (flush: "{flush}"), rpc: (timeout: "400ms"),
                     raft: (heartbeat: "100ms", election_timeout: ("1s", "2s"))),
                 clients: (count: 3, start: "1s", arrival: OpenLoop(rate: 20), timeout: "1s"),
-                faults: [(at: "4s", for: "450ms", do: Pause(Leader))],
-                expect: [Availability(at_least: 0.97)])"#
+                faults: [(at: "4s", for: "170ms", do: Pause(Leader))],
+                expect: [Availability(at_least: 0.98)])"#
             );
             squall_language::scenario::read(&text).expect("valid").0
         });

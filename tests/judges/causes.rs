@@ -168,11 +168,13 @@ fn voters_that_are_up_again_are_not_said_to_be_down() {
 
 #[test]
 fn the_figures_of_a_slow_period_are_from_that_period() {
-    let cluster = r#"like: Etcd, disk: (flush: Exponential(min: "10ms", mean: "220ms", max: "2s")),
+    let cluster = r#"like: Etcd, disk: (flush: Exponential(min: "2ms", mean: "10ms", max: "45ms")),
                      raft: (election_timeout: ("2s", "4s"))"#;
     let mut figures = 0;
     for seed in 0..10 {
-        let plan = scenario(cluster, "", seed);
+        // Operations time out so soon that the waits are too short to be outages.
+        let mut plan = scenario(cluster, "", seed);
+        plan.change_clients(|clients| clients.timeout = Duration::from_millis(50));
         let (report, facts) = (report_of(&plan), facts(&plan));
         for period in &report.slow_periods {
             // An operation that is done in the instant of the last failure may come before it or after it.

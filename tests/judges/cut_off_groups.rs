@@ -46,6 +46,25 @@ fn a_group_that_hardly_asks_hides_no_outage_of_the_others() {
 }
 
 #[test]
+fn naming_clients_as_groups_changes_no_overall_figure() {
+    for seed in some_of(0..100) {
+        let fault = ["Pause(Node(3))", "Crash(Leader)", "Partition(isolate: Random)"][seed as usize % 3];
+        let rate = [1, 3, 10, 40][seed as usize % 4];
+        let groups = r#"groups: [(name: "a", count: 1), (name: "b", count: 1), (name: "c", count: 1)]"#;
+        let [unnamed, named] = ["", groups].map(|groups| {
+            report_of(&plan(&format!(
+                r#"(format: 1, name: "groups", duration: "35s", seed: {seed},
+                    cluster: (like: Nomad, voters: 3, first_leader: 1),
+                    clients: (count: 3, arrival: OpenLoop(rate: {rate}), timeout: "30s", start: "3s", {groups}),
+                    faults: [(at: "5s", for: "25s", do: {fault})])"#
+            )))
+        });
+        assert_eq!(unnamed.clients, named.clients, "seed {seed}");
+        assert_eq!(unnamed.client_outages, named.client_outages, "seed {seed}");
+    }
+}
+
+#[test]
 fn the_twin_agrees_on_drawn_groups_and_faults() {
     let actions =
         ["Partition(isolate: Random)", "Crash(Random)", "Pause(Leader)", "Crash(All)", "Deaf(Random)"];

@@ -4,8 +4,8 @@ use super::twin;
 use crate::common;
 use squall_core::ids::NodeId;
 use squall_core::plan::{
-    Action, Arrival, End, Event, Expectation, Fault, Goodput, Mix, Moment, Plan, Property, Settle, Shape,
-    Span, Start, Target,
+    Action, Arrival, End, Event, Expectation, Fault, Goodput, Mix, Moment, Operations, Plan, Property,
+    Settle, Shape, Span, Start, Target,
 };
 use squall_core::replica::{Bug, ReadBy};
 use squall_core::rng::{Rate, Stream, below};
@@ -67,6 +67,7 @@ fn expect_everything(plan: &mut Plan, mut draw: impl FnMut(u64) -> u64) {
             Expectation::Availability { at_least: None, at_most: Some(at_least), during: span },
             Expectation::LeaderChanges { at_least: Some(1), at_most: Some(2), during: span },
             Expectation::Latency {
+                of: Operations::All,
                 clients,
                 thousandths: 90_000,
                 at_least: None,
@@ -75,7 +76,7 @@ fn expect_everything(plan: &mut Plan, mut draw: impl FnMut(u64) -> u64) {
             },
             Expectation::Downtime {
                 clients,
-                only_writes: false,
+                of: Operations::All,
                 at_least: Some(ms(10)),
                 at_most: Some(bound),
                 during: span,

@@ -194,7 +194,7 @@ impl Concern {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_core::plan::{Moment, Span};
+    use squall_core::plan::{Moment, Operations, Span};
     use squall_core::rng::{Rate, Stream, below};
     use squall_fuzzer::runner::Run;
 
@@ -221,12 +221,13 @@ mod tests {
             Expectation::Availability { at_least: Some(Rate::ONE), at_most: None, during },
             Expectation::Downtime {
                 clients: None,
-                only_writes: false,
+                of: Operations::All,
                 at_least: None,
                 at_most: Some(soon),
                 during,
             },
             Expectation::Latency {
+                of: Operations::All,
                 clients: None,
                 thousandths: 99_000,
                 at_least: None,

@@ -32,14 +32,6 @@ pub(super) fn report(scenario: &str, seeds: &str) -> Value {
     json(&["run", &file, "--seeds", seeds])
 }
 
-/// A report whose runs have only their own figures, as those of earlier versions do.
-pub(super) fn without_yardstick(mut report: Value) -> Value {
-    for run in report["runs"].as_array_mut().expect("a list") {
-        run["comparable"].take();
-    }
-    report
-}
-
 pub(super) fn study(scenario: &str) -> Value {
     let study = r#"(format: 1, name: "x", seeds: (0, 10), measure: Availability, scenario: "cluster.ron")"#;
     let (folder, file) = written(study);

@@ -4,7 +4,7 @@ mod allowance;
 mod drawn;
 mod sentences;
 
-use super::comparisons::{diff, json, named, printed, report, without_yardstick};
+use super::comparisons::{diff, json, named, printed, report};
 use super::written;
 use serde_json::Value;
 
@@ -128,7 +128,7 @@ fn a_study_tells_elections_from_pauses_and_from_lone_campaigns() {
     {
         let total = named(&cell["figures"], "total");
         assert_eq!((&cell["unfinished"], &total["count"]), (&0.into(), &elections.into()));
-        assert!(total["mean"].as_f64() < Some(300e6), "nobody waits for the old leader: {total}");
+        assert!(total["mean"].as_f64() < Some(200e6), "nobody waits for the old leader: {total}");
     }
 
     let rejoin = study(&case("rejoin-study"));
@@ -154,19 +154,17 @@ fn the_time_to_replace_a_leader_is_compared_whether_or_not_it_steps_down() {
 fn a_slow_disk_hides_no_stall() {
     let [fast, slow] = ["stall-fast-disk", "stall-slow-disk"];
     let text = printed(&["run", &case(fast), &case(slow), "--seeds", "0..20"]);
-    assert_says(&text, &["is worse than", "late after 300ms"]);
+    assert_says(&text, &["is worse than", "late after 200ms"]);
     assert_says(&printed(&["run", &case(slow), &case(fast), "--seeds", "0..20"]), &["is better than"]);
 
     let saved = [fast, slow].map(|name| report(&text_of(name), "0..20"));
-    assert_eq!(saved[1]["verdict"], "pass", "a single run is late by its own latency");
-    let downtime = |saved| named(&diff(saved)["metrics"]["stall"], "downtime").clone();
-    assert!(downtime(saved.clone())["difference"].as_f64() >= Some(0.0));
-    assert_eq!(downtime(saved.map(without_yardstick))["ruling"], "changed");
+    assert_eq!(saved[1]["verdict"], "expectation", "its own report sees the stalls too");
+    assert!(named(&diff(saved)["metrics"]["stall"], "downtime")["difference"].as_f64() >= Some(0.0));
 }
 
 #[test]
 fn a_latency_that_hides_a_stall_meets_no_goal() {
-    let text = printed(&["run", &case("stall-fast-disk"), "--vary", "flush=1ms,40ms", "--seeds", "0..20"]);
+    let text = printed(&["run", &case("short-stall"), "--vary", "flush=1ms,40ms", "--seeds", "0..20"]);
     assert_says(&text, &["flush=1ms is best", "With flush=40ms, some runs pass only because"]);
 }
 

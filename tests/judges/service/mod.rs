@@ -3,6 +3,7 @@
 use crate::common::{path, plan, report_of, shipped, some_of};
 use Judgement::{Failed, Held, Waived};
 use squall_core::plan::Plan;
+use squall_core::time::Duration;
 use squall_judges::report::{Judgement, Report};
 
 fn case(name: &str, seed: u64) -> Report {
@@ -102,9 +103,9 @@ fn clients_do_not_get_used_to_an_outage_that_holds_up_most_of_their_operations()
 }
 
 #[test]
-fn rare_clients_have_an_outage_only_if_they_fail_again() {
+fn rare_clients_have_an_outage_for_as_long_as_they_keep_failing() {
     for (count, fault, verdict) in
-        [(2, "Crash(Leader)", Held), (2, "Crash(All)", Failed), (500, "Crash(All)", Failed)]
+        [(1, "Crash(Leader)", Held), (2, "Crash(All)", Failed), (500, "Crash(All)", Failed)]
     {
         let fields = format!(
             r#"duration: "300s", cluster: (voters: 3), clients: (count: {count}, arrival: OpenLoop(rate: 0.1)),
@@ -152,15 +153,34 @@ fn a_goodput_hides_no_death_at_the_end() {
 }
 
 #[test]
-fn one_repeated_request_is_no_outage() {
-    for arrival in ["OpenLoop(rate: 1)", r#"ClosedLoop(think: "1s")"#] {
-        let fields = format!(
-            r#"duration: "200s", cluster: (voters: 3), network: (clients: (loss: 0.02)),
-            clients: (count: 1, start: "1s", arrival: {arrival}, timeout: "2s", retry_after: "200ms", sessions: true)"#
-        );
-        let report = run(&fields, 0);
-        assert!(!report.service.windows.is_empty());
-        assert_eq!(report.client_outages, [], "{arrival}");
+fn each_crash_of_the_leader_is_downtime_although_retries_succeed() {
+    for seed in some_of(0..100) {
+        assert!(case("retried-crash", seed).clients.downtime > Duration::from_millis(150), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_latency_can_be_that_of_reads_or_of_writes() {
+    let fields = r#"duration: "4s", cluster: (voters: 3, first_leader: 1, raft: (read: Index), disk: (flush: "40ms")),
+        clients: (count: 4, start: "1s", arrival: OpenLoop(rate: 20), mix: (put: 0.2, get: 0.8)),
+        expect: [Latency(of: Reads, percentile: 50, at_most: "30ms"), Latency(of: Writes, percentile: 50, at_most: "30ms")]"#;
+    let report = run(fields, 0);
+    assert_eq!(verdicts(&report), [Held, Failed]);
+    assert!(
+        report.expectations[0].text.starts_with("Latency(of: Reads, "),
+        "{}",
+        report.expectations[0].text
+    );
+}
+
+#[test]
+fn a_client_that_hangs_in_a_write_also_omits_reads() {
+    let fields = r#"duration: "10s", cluster: (voters: 3, first_leader: 1),
+        clients: (count: 1, start: "1s", arrival: ClosedLoop(think: "10ms"), timeout: "60s", mix: (put: 0.5, get: 0.5)),
+        faults: [(at: "3s", for: "5s", do: Pause(All))],
+        expect: [Latency(of: Reads, percentile: 90, at_most: "1s"), Downtime(of: Reads, at_most: "1s")]"#;
+    for seed in 0..6 {
+        assert_eq!(verdicts(&run(fields, seed)), [Failed, Failed], "seed {seed}");
     }
 }
 

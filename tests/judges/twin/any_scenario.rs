@@ -5,7 +5,7 @@ use super::service::History;
 use crate::common::{self, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use crate::fuzzer::innocents::drafts::{aims, draw};
-use squall_core::plan::{Expectation, Moment, Plan, Span};
+use squall_core::plan::{Expectation, Moment, Operations, Plan, Span};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::Run;
@@ -75,13 +75,15 @@ fn expect_service(plan: &mut Plan, seed: u64) -> Range<u64> {
 
     let deadline = (draw(2) == 0).then(|| Duration::from_millis(1 << draw(12)));
     plan.change_clients(|clients| clients.deadline = deadline);
+    let of = [Operations::Reads, Operations::Writes, Operations::Writes][draw(3) as usize];
     plan.found = None;
     plan.premises.clear();
     plan.expectations = vec![
         Expectation::Availability { at_least, at_most: None, during },
-        Expectation::Latency { clients, thousandths, at_least: None, at_most, during },
-        Expectation::Downtime { clients, only_writes: false, at_least: None, at_most, during },
-        Expectation::Downtime { clients, only_writes: true, at_least: None, at_most, during },
+        Expectation::Latency { of: Operations::All, clients, thousandths, at_least: None, at_most, during },
+        Expectation::Latency { of, clients, thousandths, at_least: None, at_most, during },
+        Expectation::Downtime { clients, of: Operations::All, at_least: None, at_most, during },
+        Expectation::Downtime { clients, of, at_least: None, at_most, during },
         Expectation::Returns { within, after: Moment::At(from), to: None },
     ];
     plan.expectations.extend(clients.map(|clients| Expectation::AvailabilityFor {

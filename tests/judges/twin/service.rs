@@ -2,7 +2,7 @@
 //! in nanoseconds.
 
 use super::Differences;
-use squall_core::plan::{Arrival, Expectation, GroupName, Plan};
+use squall_core::plan::{Arrival, Expectation, GroupName, Operations, Plan};
 use squall_core::time::Duration;
 use squall_core::trace::Record;
 use squall_judges::report::{Report, ServiceFigures};
@@ -42,6 +42,15 @@ impl Operation {
         self.ended - self.began
     }
 
+    fn is_unserved_by(&self, time: u64) -> bool {
+        (self.outcome == Outcome::Failed && self.ended <= time)
+            || self.ended.min(time) - self.began > self.limit
+    }
+
+    fn is_of(&self, kind: Operations) -> bool {
+        kind != if self.is_write { Operations::Reads } else { Operations::Writes }
+    }
+
     fn is_done(&self) -> bool {
         self.outcome == Outcome::Done
     }
@@ -51,9 +60,7 @@ impl Operation {
 struct Wait {
     from: u64,
     to: u64,
-    has_failure: bool,
-    /// Number of its operations that failed or were late.
-    unserved: u64,
+    is_unserved: bool,
     /// Whether no success followed.
     is_lasting: bool,
 }
@@ -86,14 +93,30 @@ impl<'a> History<'a> {
         };
         let patience = (3 * lowest(true).max(lowest(false))).clamp(SECOND, 5 * SECOND);
 
-        let mut medians = BTreeMap::new();
-        for index in 0..operations.len() {
-            let kind = (operations[index].client, operations[index].is_write);
-            let of_kind = || median(&latencies(&operations, |it| (it.client, it.is_write) == kind));
-            let median = *medians.entry(kind).or_insert_with(of_kind);
-            let slow = if operations[index].limit == NEVER { NEVER } else { 5 * median };
-            operations[index].slow = slow.min(patience);
-            operations[index].limit = operations[index].limit.max(5 * median).clamp(NOTICEABLE, patience);
+        // The successes of each client and kind, one at a time.
+        let mut successes: Vec<Operation> = operations.iter().copied().filter(Operation::is_done).collect();
+        successes.sort_by_key(|it| it.line);
+        let mut known: BTreeMap<(u32, bool), Vec<Operation>> = BTreeMap::new();
+        for it in successes {
+            let own = known.entry((it.client, it.is_write)).or_default();
+            if own.last().is_none_or(|last| last.ended <= it.began) {
+                own.push(it);
+            }
+        }
+        let medians: BTreeMap<_, _> =
+            known.iter().map(|(kind, own)| (*kind, median(&latencies(own, |_| true)))).collect();
+
+        let limit = |usual: u64| (5 * usual).clamp(NOTICEABLE, usual + NOTICEABLE);
+        for it in &mut operations {
+            let kind = (it.client, it.is_write);
+            let own = known.get(&kind).map_or(&[][..], Vec::as_slice);
+            let earlier = own.partition_point(|success| success.ended <= it.began);
+            it.limit = match latencies(&own[earlier.saturating_sub(5)..earlier], |_| true)[..] {
+                [] => patience,
+                [only] => patience.min(limit(only)),
+                [.., second_slowest, _] => limit(second_slowest),
+            };
+            it.slow = if earlier == 0 { patience } else { patience.min(5 * medians[&kind]) };
         }
         Self { plan, operations, end, patience }
     }
@@ -120,31 +143,22 @@ impl<'a> History<'a> {
         clients.into_iter().map(|client| self.only(|it| it.client == client)).collect()
     }
 
-    fn each_group(&self) -> Vec<Self> {
-        let names = self.plan.groups().iter().map(|group| Some(group.name.as_str()));
-        names.chain([None]).map(|name| self.of_group(name)).filter(|it| !it.operations.is_empty()).collect()
-    }
-
-    /// The periods in which a group was cut off, each with its clients.
-    fn cut_off(&self) -> Vec<(BTreeSet<u32>, Range<u64>)> {
-        let groups = self.each_group();
-        let mut all = Vec::new();
-        for (place, group) in groups.iter().enumerate().filter(|_| groups.len() > 1) {
-            let clients: BTreeSet<u32> = group.operations.iter().map(|it| it.client).collect();
-            for Wait { from, to, .. } in group.long_waits() {
-                for (_, other) in groups.iter().enumerate().filter(|(other, _)| *other != place) {
-                    let asked = other.only(|it| (from..to).contains(&it.began)).operations;
-                    for (number, it) in asked.iter().enumerate() {
-                        if it.is_done() && it.ended <= to && it.took() <= it.limit {
-                            let is_whole = number == 0 && 2 * it.began <= from + to;
-                            all.push((clients.clone(), if is_whole { from } else { it.began }..to));
-                            break;
-                        }
-                    }
-                }
-            }
-        }
-        all
+    /// Whether a success leaves all these clients behind: its own client is served as usual, although each
+    /// of them has asked in vain before it. After a wait, they also have to ask in vain again.
+    fn leaves_behind(&self, success: usize, clients: &BTreeSet<u32>, is_after_wait: bool) -> bool {
+        let Operation { client, began, ended, .. } = self.operations[success];
+        let mut last_two = self.operations[..=success].iter().rev().filter(|it| it.client == client).take(2);
+        let is_behind = |other: &u32| {
+            let own = || self.operations.iter().filter(|it| it.client == *other);
+            let served = own().filter(|it| it.is_done());
+            let last = served.clone().filter(|it| it.ended <= ended).max_by_key(|it| it.line);
+            let last = last.map_or(0, |it| it.began + 1);
+            let next = served.map(|it| it.ended).filter(|time| *time >= ended).min().unwrap_or(self.end);
+            let in_vain =
+                |period: Range<u64>, by| own().any(|it| period.contains(&it.began) && it.is_unserved_by(by));
+            in_vain(last..began, ended) && (!is_after_wait || in_vain(ended..next, next))
+        };
+        last_two.all(|it| !it.is_unserved_by(self.end)) && clients.iter().all(is_behind)
     }
 
     /// The waits between each success and the next.
@@ -153,23 +167,28 @@ impl<'a> History<'a> {
             self.operations.iter().enumerate().filter(|(_, it)| it.is_done()).collect();
         successes.sort_by_key(|(_, it)| it.line);
 
-        let cut_off = self.cut_off();
-        let counts = |it: &&Operation| {
-            !cut_off
-                .iter()
-                .any(|(clients, period)| clients.contains(&it.client) && period.contains(&it.began))
-        };
-
         let mut waits = Vec::new();
-        let (mut from, mut not_overtaken) = (0, 0);
-        let ends = successes.iter().map(|(index, it)| (*index, it.ended, false));
-        for (index, to, is_lasting) in ends.chain([(0, self.end, true)]) {
+        let (mut from, mut not_overtaken, mut previous) = (0, 0, None);
+        for (next, to) in
+            successes.iter().map(|(index, it)| (Some(*index), it.ended)).chain([(None, self.end)])
+        {
             let begun = self.operations[not_overtaken..].iter().take_while(|it| it.began <= to);
-            let open = begun.filter(counts).filter(|it| {
+            let open = Vec::from_iter(begun.filter(|it| {
                 it.ended >= from && (it.began < to || (it.ended == to && it.outcome != Outcome::Open))
-            });
-            waits.extend(self.waits_between(from, to, is_lasting, &open.collect::<Vec<_>>()));
-            (from, not_overtaken) = (to, not_overtaken.max(index + 1));
+            }));
+
+            let is_left_out = |wait: &Wait| {
+                let within = open.iter().filter(|it| it.began <= wait.to && it.ended >= wait.from);
+                let clients = within.filter(|it| it.is_unserved_by(to)).map(|it| it.client).collect();
+                previous.is_some_and(|success| self.leaves_behind(success, &clients, false))
+                    || next.is_some_and(|success| self.leaves_behind(success, &clients, true))
+            };
+            let all = self.waits_between(from, to, next.is_none(), &open).into_iter();
+            waits.extend(
+                all.filter(|it| !(it.is_unserved && it.to - it.from > NOTICEABLE && is_left_out(it))),
+            );
+            (from, previous) = (to, next);
+            not_overtaken = not_overtaken.max(next.map_or(0, |index| index + 1));
         }
         waits
     }
@@ -177,25 +196,19 @@ impl<'a> History<'a> {
     fn waits_between(&self, from: u64, to: u64, is_lasting: bool, open: &[&Operation]) -> Vec<Wait> {
         let quiet = self.plan.settle.filter(|it| it.quiet > Duration::ZERO).map(|it| it.loaded().nanos());
         let mut pieces = Vec::new();
-        let mut series: Vec<&Operation> = Vec::new();
+        let mut earlier_ends: Vec<u64> = Vec::new();
         for it in open {
-            let has_failure = it.outcome == Outcome::Failed && it.ended <= to;
-            let is_unserved = has_failure || it.ended.min(to) - it.began > it.limit;
-            let mut piece = Wait {
-                from: it.began.max(from),
-                to: it.ended.min(to),
-                has_failure,
-                unserved: is_unserved.into(),
-                is_lasting,
-            };
-
-            if is_unserved && (series.len() >= 2 || series.iter().any(|earlier| earlier.client == it.client))
-            {
-                let crosses_quiet = |since: u64| quiet.is_some_and(|end| since < end && end <= it.began);
-                let ends = series.iter().map(|earlier| earlier.ended).filter(|since| !crosses_quiet(*since));
-                piece.from = ends.fold(piece.from, u64::min);
+            let is_unserved = it.is_unserved_by(to);
+            let mut piece = Wait { from: it.began.max(from), to: it.ended.min(to), is_unserved, is_lasting };
+            if is_unserved {
+                let crosses_quiet = |since: &&u64| quiet.is_some_and(|end| **since < end && end <= it.began);
+                piece.from = *earlier_ends
+                    .iter()
+                    .find(|since| !crosses_quiet(since))
+                    .unwrap_or(&NEVER)
+                    .min(&piece.from);
+                earlier_ends.push(it.ended);
             }
-            series.extend(is_unserved.then_some(it));
             pieces.push(piece);
         }
         join(pieces, true)
@@ -205,19 +218,16 @@ impl<'a> History<'a> {
         self.waits().into_iter().filter(|it| it.to - it.from > NOTICEABLE).collect()
     }
 
-    fn long_waits_of_writes(&self) -> Vec<Wait> {
-        let writes = self.only(|it| it.is_write);
-        let writers: BTreeSet<u32> = writes.operations.iter().map(|it| it.client).collect();
-        let of_writers = self.only(|it| writers.contains(&it.client));
-        join([writes.long_waits(), of_writers.long_waits()].concat(), false)
+    fn long_waits_of(&self, kind: Operations) -> Vec<Wait> {
+        let meant = self.only(|it| it.is_of(kind));
+        let users: BTreeSet<u32> = meant.operations.iter().map(|it| it.client).collect();
+        let of_users = self.only(|it| users.contains(&it.client));
+        join([meant.long_waits(), of_users.long_waits()].concat(), false)
     }
 
     fn outages(&self) -> Vec<Wait> {
-        let all = join([self.long_waits(), self.long_waits_of_writes()].concat(), false);
-        let needed = |it: &Wait| {
-            if it.to - it.from > self.patience.min(self.think().unwrap_or(NEVER)) { 1 } else { 2 }
-        };
-        all.into_iter().filter(|it| it.has_failure || it.unserved >= needed(it)).collect()
+        let all = join([self.long_waits(), self.long_waits_of(Operations::Writes)].concat(), false);
+        all.into_iter().filter(|it| it.is_unserved).collect()
     }
 
     /// The waits that are longer than `threshold`.
@@ -253,11 +263,8 @@ impl<'a> History<'a> {
         (in_time.operations.len() as u64, self.share(&(after + within + 1..NEVER)).1)
     }
 
-    fn longest_wait(&self, of_writes: bool, period: &Range<u64>) -> Option<u64> {
-        let waits = match of_writes {
-            true => [self.only(|it| it.is_write).waits(), self.long_waits_of_writes()].concat(),
-            false => self.waits(),
-        };
+    fn longest_wait(&self, kind: Operations, period: &Range<u64>) -> Option<u64> {
+        let waits = [self.only(|it| it.is_of(kind)).waits(), self.long_waits_of(kind)].concat();
         let within = waits.iter().filter(|it| it.length_in(period) > 0 || period.contains(&it.from));
         within.map(|it| it.length_in(period)).max()
     }
@@ -336,13 +343,15 @@ impl<'a> History<'a> {
     }
 
     /// A percentile of the latency, which is `NEVER` for a failed operation.
-    fn latency(&self, thousandths: u64, period: &Range<u64>) -> Option<u64> {
+    fn latency(&self, kind: Operations, thousandths: u64, period: &Range<u64>) -> Option<u64> {
         let has_failed = self.has_failed();
         let pace = self.think().map_or(0, |think| think + median(&latencies(&self.operations, |_| true)));
+        let meant = self.only(|it| it.is_of(kind)).operations.len() as u64;
+        let pace = (pace * self.operations.len() as u64).checked_div(meant).unwrap_or(0);
 
         let mut all = Vec::new();
         for it in self.operations.iter().filter(|it| it.outcome != Outcome::Open || it.took() > NOTICEABLE) {
-            let mut beginnings = vec![it.began];
+            let mut beginnings = Vec::from_iter(it.is_of(kind).then_some(it.began));
             if pace > 0 && it.took() > NOTICEABLE && (it.outcome == Outcome::Failed || it.took() > it.slow) {
                 beginnings.extend((it.began + pace..it.ended).step_by(pace as usize));
             }
@@ -374,11 +383,13 @@ impl<'a> History<'a> {
                     && at_most.is_none_or(|it| share <= it.as_f64());
                 (counted > 0 || uptime < observed).then_some(holds)
             }
-            Expectation::Latency { thousandths, at_least, at_most, .. } => {
-                fits(clients.latency(thousandths.into(), period)?, at_least, at_most)
-            }
+            Expectation::Latency { thousandths, at_least, at_most, .. } => fits(
+                clients.latency(expectation.operations(), thousandths.into(), period)?,
+                at_least,
+                at_most,
+            ),
             Expectation::Downtime { at_least, at_most, .. } => {
-                fits(clients.longest_wait(expectation.counts_only_writes(), period)?, at_least, at_most)
+                fits(clients.longest_wait(expectation.operations(), period)?, at_least, at_most)
             }
             _ => unreachable!("it measures no service"),
         }
@@ -406,7 +417,7 @@ impl<'a> History<'a> {
             };
             own.compare_figures(&group.figures, differ);
             let longest = group.longest.map(|it| it.length().nanos());
-            differ.note("longest wait of a group", &longest, &own.longest_wait(false, &(0..NEVER)));
+            differ.note("longest wait of a group", &longest, &own.longest_wait(Operations::All, &(0..NEVER)));
         }
     }
 
@@ -423,16 +434,15 @@ impl<'a> History<'a> {
         for (thousandths, told) in
             [(50_000, told.latency_p50), (90_000, told.latency_p90), (99_000, told.latency_p99)]
         {
-            let own = self.latency(thousandths, &run).unwrap_or(NEVER);
+            let own = self.latency(Operations::All, thousandths, &run).unwrap_or(NEVER);
             differ.note("latency", &told.map_or(NEVER, Duration::nanos), &own);
         }
     }
 }
 
-/// The operations of a history. The limit of each is five times the previous latency.
+/// The operations of a history. Their limits are left open.
 fn parse(text: &str, end: u64) -> Vec<Operation> {
     let mut operations: BTreeMap<u64, Operation> = BTreeMap::new();
-    let mut previous: BTreeMap<(u32, bool), u64> = BTreeMap::new();
     for (line, text) in text.lines().enumerate() {
         let event: serde_json::Value = text.parse().expect("JSON");
         let [id, time] = ["operation", "time_ns"].map(|key| event[key].as_u64().expect("a number"));
@@ -440,7 +450,6 @@ fn parse(text: &str, end: u64) -> Vec<Operation> {
         let is_write = event["f"] != "read";
 
         if event["type"] == "invoke" {
-            let limit = previous.get(&(client, is_write)).map_or(NEVER, |latency| 5 * latency);
             operations.insert(
                 id,
                 Operation {
@@ -450,7 +459,7 @@ fn parse(text: &str, end: u64) -> Vec<Operation> {
                     ended: end,
                     line,
                     outcome: Outcome::Open,
-                    limit,
+                    limit: NEVER,
                     slow: NEVER,
                 },
             );
@@ -461,7 +470,6 @@ fn parse(text: &str, end: u64) -> Vec<Operation> {
         (it.ended, it.line, it.outcome) = (time, line, Outcome::Failed);
         if event["type"] == "ok" {
             it.outcome = Outcome::Done;
-            previous.insert((client, is_write), it.took());
         }
     }
     operations.into_values().collect()
@@ -487,10 +495,8 @@ fn join(mut waits: Vec<Wait>, are_pieces: bool) -> Vec<Wait> {
         match joined.last_mut().filter(|last| wait.from < last.to || (are_pieces && wait.from == last.to)) {
             Some(last) => {
                 last.to = last.to.max(wait.to);
-                last.has_failure |= wait.has_failure;
+                last.is_unserved |= wait.is_unserved;
                 last.is_lasting |= wait.is_lasting;
-                last.unserved =
-                    if are_pieces { last.unserved + wait.unserved } else { last.unserved.max(wait.unserved) };
             }
             None => joined.push(wait),
         }

@@ -95,6 +95,8 @@ pub enum Expectation {
     Latency {
         /// The group of clients; `None` for all.
         clients: Option<GroupName>,
+        /// The operations that count.
+        of: Operations,
         /// The percentile in thousandths: 99,900 for the 99.9th.
         thousandths: u32,
         /// At least this time.
@@ -108,8 +110,8 @@ pub enum Expectation {
     Downtime {
         /// The group of clients whose operations count; `None` for all clients.
         clients: Option<GroupName>,
-        /// Whether only writes count.
-        only_writes: bool,
+        /// The operations that count.
+        of: Operations,
         /// At least this time.
         at_least: Option<Duration>,
         /// At most this time.
@@ -176,6 +178,17 @@ pub enum Expectation {
     },
 }
 
+/// The operations that count for an expectation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Operations {
+    /// Reads and writes.
+    All,
+    /// Gets.
+    Reads,
+    /// Puts, deletes and compare-and-sets.
+    Writes,
+}
+
 impl Expectation {
     /// The group of clients that it is restricted to, if any.
     pub const fn group(self) -> Option<GroupName> {
@@ -226,9 +239,12 @@ impl Expectation {
         }
     }
 
-    /// Whether it leaves reads out.
-    pub const fn counts_only_writes(self) -> bool {
-        matches!(self, Self::Downtime { only_writes: true, .. })
+    /// The operations that it is about.
+    pub const fn operations(self) -> Operations {
+        match self {
+            Self::Downtime { of, .. } | Self::Latency { of, .. } => of,
+            _ => Operations::All,
+        }
     }
 
     /// The event that it is about, if any.

@@ -31,7 +31,7 @@ pub use clients::{
 };
 pub use cluster::{Breaker, Cluster, Disk, Logs, MeasuredFlushes, Rpc};
 pub use cpu::{Cpu, Lanes, WhenFull};
-pub use expectations::{Event, Expectation, Goodput, Moment, Span};
+pub use expectations::{Event, Expectation, Goodput, Moment, Operations, Span};
 pub use faults::{Core, End, Fault, Milestone, Settle, Start, Storm, StormId};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::{Guest, Implementation};

@@ -7,8 +7,8 @@ use crate::liveness_bounds::event_limit::event_limit;
 use crate::liveness_bounds::possible_members;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
-    Action, Core, End, Event, Expectation, Fault, Logs, Milestone, NodeState, Plan, Premise, Request, Settle,
-    Span, Start, Storm, Target, Trigger, Tuning,
+    Action, Core, End, Event, Expectation, Fault, Logs, Milestone, NodeState, Operations, Plan, Premise,
+    Request, Settle, Span, Start, Storm, Target, Trigger, Tuning,
 };
 use squall_core::replica::{Members, Options, Traffic};
 use squall_core::rng::{Distribution, Stream, below};
@@ -247,6 +247,7 @@ impl<'a> Script<'a> {
     pub(super) fn expect_answers(&mut self, during: Span) {
         let at_most = self.plan.clients.as_ref().map(|clients| clients.timeout);
         self.expect(Expectation::Latency {
+            of: Operations::All,
             clients: None,
             thousandths: 100_000,
             at_least: None,

@@ -14,7 +14,7 @@ use super::owed_by_leaders::HEARTBEATS_UNTIL_RESEND;
 use super::recovery_bounds::{Bounds, with_real_timers};
 use crate::common_values::LONGEST;
 use crate::timers::Timers;
-use squall_core::plan::{Expectation, Moment, Plan, Span};
+use squall_core::plan::{Expectation, Moment, Operations, Plan, Span};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{Assessment, Judgement, RunVerdict};
 
@@ -190,7 +190,7 @@ impl Recovery {
                     let at_most = Duration::from_nanos(bound.nanos().saturating_sub(self.watched.nanos()));
                     Expectation::Downtime {
                         clients: None,
-                        only_writes: false,
+                        of: Operations::All,
                         at_least: None,
                         at_most: Some(at_most),
                         during: Span::Settle,

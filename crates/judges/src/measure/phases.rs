@@ -9,6 +9,7 @@ use super::service::{Account, ClientOutage, NOTICEABLE_WAIT, Window};
 use super::standstills::Standstill;
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
+use std::cell::LazyCell;
 
 /// A time beside standstills is a phase if it takes one part in this many of the outage under its leader.
 const NOTABLE_PART: u64 = 5;
@@ -57,13 +58,11 @@ impl Course<'_> {
 
         // Other standstills only made clients slower, which deserves a reason too.
         let outages: Vec<Window> = outages.iter().map(ClientOutage::window).collect();
-        let waits = account.waits_beside_cut_off_groups();
+        let has_stuck_clients = LazyCell::new(|| account.has_left_clients_behind());
         for &stall in self.standstills.iter().filter(|stall| stall.length() > self.long_standstill) {
-            let touches = |others: &[Window]| overlaps(window(stall.period()), others).next().is_some();
-
-            // A leader has nothing to commit while only a group that is cut off asks.
-            let is_pause = !stall.is_stuck && waits.as_ref().is_some_and(|waits| !touches(waits));
-            if !touches(&outages) && !is_pause {
+            // A leader has nothing to commit while only clients ask that can't reach it.
+            let is_pause = || !stall.is_stuck && *has_stuck_clients;
+            if overlaps(window(stall.period()), &outages).next().is_none() && !is_pause() {
                 all.push(LedPhase { stall, has_committed: false });
             }
         }

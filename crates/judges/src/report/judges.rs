@@ -7,7 +7,6 @@ use crate::expect::expectations::{Expectations, Expected, Judgement};
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
-use crate::measure::service::Account;
 use squall_core::check::mistake::{Mistake, ModelState, Wrong};
 use squall_core::check::{Check, Checkers, Property, Verdict};
 use squall_core::collections::SortedSet;
@@ -251,11 +250,7 @@ impl Judges {
 
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
     pub fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
-        self.expected_by(&self.metrics.account(end), checks)
-    }
-
-    /// The same by this account of the run's service.
-    pub fn expected_by(&self, account: &Account<'_>, checks: &[Check]) -> Vec<Expected> {
+        let account = &self.metrics.account(end);
         let judged = |all: &Expectations| all.judged(account, self.view(), &self.metrics, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }

@@ -3,6 +3,7 @@
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Revision, Row};
+use squall_judges::report::PATIENCE;
 
 /// The probability that luck makes one test find one figure of one row clearly worse. A table has hundreds of
 /// figures, but few of them vary enough for a material change.
@@ -39,6 +40,9 @@ impl Rules<'_> {
                 continue;
             }
             let Some(before) = before.iter().find(|before| before.is_like(after)) else { continue };
+            if self.may_have_overlooked(before, after) {
+                continue;
+            }
             let Some(shift) = self.of_figure(&before.value, after, [old, new]) else { continue };
 
             // All clients come first, and a group that fares like them adds nothing.
@@ -56,6 +60,15 @@ impl Rules<'_> {
             }
         }
         shifts.into_iter().map(|(_, shift)| shift).collect()
+    }
+
+    /// Whether the old runs may have had the new outages too. Older revisions overlooked those of under a
+    /// second in which only one operation was late.
+    fn may_have_overlooked(&self, old: &Measurement<Vec<u64>>, new: &Measurement<Vec<u64>>) -> bool {
+        (self.old.revision < Revision::OPERATIONS && self.new.revision >= Revision::OPERATIONS)
+            && new.figure == Figure::Outage
+            && old.value.contains(&0)
+            && new.figure.mean(&new.value) <= PATIENCE.nanos() as f64
     }
 
     fn can_compare(&self, figure: Figure, old: &Row, new: &Row) -> bool {

@@ -268,6 +268,17 @@ fn a_new_row_regresses_if_it_misses_what_the_baseline_was_asked() {
 }
 
 #[test]
+fn short_outages_that_an_older_version_overlooked_are_no_regression() {
+    let since = |revision, millis| {
+        let old = of_revision(revision, &[crash().outage(0)]);
+        Difference::new(&old, &table(&[crash().outage(millis)]), 0.0).changes[0].ruling == Worse
+    };
+    assert!(!since(Revision::SHUFFLED, 800));
+    assert!(since(Revision::SHUFFLED, 1_500));
+    assert!(since(Revision::CURRENT, 800));
+}
+
+#[test]
 fn older_versions_are_compared_by_the_figures_that_they_kept() {
     let since = |revision, old: ExampleRow, new: ExampleRow| {
         Difference::new(&of_revision(revision, &[old]), &table(&[new]), 0.0).changes[0].ruling

@@ -155,7 +155,7 @@ fn without_speed(expectation: Expectation, schedule: Schedule, share_period: Dur
     };
     Expectation::Downtime {
         clients: expectation.group(),
-        only_writes: expectation.counts_only_writes(),
+        of: expectation.operations(),
         at_least: None,
         at_most: Some(limit.max(SLOW_WRITE)),
         during,

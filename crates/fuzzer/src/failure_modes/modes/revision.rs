@@ -21,7 +21,7 @@ impl Revision {
     /// Catching up does not include the wait for the next write.
     pub const SHUFFLED: Self = Self(4);
     /// There are rows for operations, and runs keep the cluster's automation. The leader's disk is tested in
-    /// a cluster of any size.
+    /// a cluster of any size. One late operation makes an outage.
     pub const OPERATIONS: Self = Self(5);
 
     pub const CURRENT: Self = Self::OPERATIONS;

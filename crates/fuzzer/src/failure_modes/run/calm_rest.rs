@@ -8,9 +8,7 @@ use crate::failure_modes::draw::drawn_run::DrawnRun;
 use squall_core::plan::{Expectation, GroupName, Span};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{
-    Account, Expected, Judgement, Judges, NOTICEABLE_WAIT, PATIENCE, ServiceFigures, Window,
-};
+use squall_judges::report::{Account, Expected, Judgement, Judges, ServiceFigures, Window};
 use std::iter::zip;
 
 /// Luck changes a count by at most this many times its square root.
@@ -35,19 +33,15 @@ impl CalmRest<'_> {
     /// The final result of each expectation; vacuous for a part of the goal that is still open.
     pub(crate) fn expected(&self) -> Vec<Expected> {
         let mut all = self.judges.expected(self.now, &self.judges.verdicts());
-        for (place, (demand, one)) in zip(&self.run.demands, &mut all).enumerate() {
+        for (demand, one) in zip(&self.run.demands, &mut all) {
             if !demand.is_of_recovery() && matches!(one.verdict, Judgement::Held | Judgement::Failed) {
-                one.verdict = self.final_verdict(place, one).unwrap_or(Judgement::Vacuous);
+                one.verdict = self.final_verdict(one).unwrap_or(Judgement::Vacuous);
             }
         }
         all
     }
 
-    fn final_verdict(
-        &self,
-        place: usize,
-        Expected { expectation, verdict, .. }: &Expected,
-    ) -> Option<Judgement> {
+    fn final_verdict(&self, Expected { expectation, verdict, .. }: &Expected) -> Option<Judgement> {
         use Expectation::{
             Availability, AvailabilityFor, Downtime, Latency, LeaderChanges, LeaderWithin, TermAtMost,
         };
@@ -60,21 +54,11 @@ impl CalmRest<'_> {
             (Latency { .. }, Some(_)) => {
                 holds && (self.sample().is_some() || self.has_first_leader && !self.loses_messages())
             }
-            (Availability { .. } | AvailabilityFor { .. }, None) | (Downtime { .. }, _) => {
-                self.sample().is_some() || self.is_independent_of_medians(place, *verdict)
-            }
-            (Latency { .. }, None) | (LeaderChanges { .. } | LeaderWithin { .. } | TermAtMost(_), _) => true,
+            (Availability { .. } | AvailabilityFor { .. } | Latency { .. }, None)
+            | (Downtime { .. } | LeaderChanges { .. } | LeaderWithin { .. } | TermAtMost(_), _) => true,
             _ => holds || expectation.holds().is_some(),
         };
         is_final.then_some(*verdict)
-    }
-
-    /// Whether the expectation at this `place` keeps its verdict whatever the clients get used to. The rest
-    /// of the run shifts their median latencies, which decide whether a past operation was late.
-    fn is_independent_of_medians(&self, place: usize, verdict: Judgement) -> bool {
-        let least_favourable = if verdict == Judgement::Held { NOTICEABLE_WAIT } else { PATIENCE };
-        let account = self.judges.metrics().account(self.now).late_after(least_favourable);
-        self.judges.expected_by(&account, &[])[place].verdict == verdict
     }
 
     /// The time that an expectation is about, unless that is over.
@@ -104,10 +88,8 @@ impl CalmRest<'_> {
             let rate = ROOM_FOR_LUCK * seconds_lost(&calm, 0.0) / calm.observed.as_secs_f64() + unseen;
             seconds_lost(&service, DEVIATIONS) + rate * rest <= allowed
         } else {
-            // The rest lowers the median latency, and more of the slow operations are then late.
-            let at_worst = self.service(&account.late_after(NOTICEABLE_WAIT), from, group)?;
             let usable = (past / (past + rest)).max(1.0 / ROOM_FOR_LUCK);
-            !self.loses_messages() && seconds_lost(&at_worst, 0.0) <= allowed * usable
+            !self.loses_messages() && seconds_lost(&service, 0.0) <= allowed * usable
         };
         holds.then_some(Judgement::Held)
     }
@@ -151,26 +133,6 @@ fn seconds_lost(service: &ServiceFigures, deviations: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::failure_modes::{Revision, SeedRun, Testbed};
-    use crate::run::one::Run;
-    use squall_judges::report::RunVerdict;
-
-    #[test]
-    fn a_run_goes_on_while_the_usual_latency_may_still_decide_which_waits_count() {
-        for (text, seed, fails) in [
-            (include_str!("cases/late-at-first.ron"), 46_901, false),
-            (include_str!("cases/late-at-last.ron"), 36_515, true),
-        ] {
-            let (plan, _) = squall_language::scenario::read(text).expect("a scenario");
-            let mut testbed = Testbed::new(&plan, text, None);
-
-            // Such runs are rare, and their seeds stand for them only among the rows of that revision.
-            testbed.tests.retain(|test| test.row().has_same_fault_in(Revision::SHUFFLED, Revision::CURRENT));
-            let run = SeedRun::full(&testbed, seed);
-            let whole = Run::new(&run.plan).judge().assess();
-            assert_eq!([run.observation.failed(), whole.verdict >= RunVerdict::Expectation], [fails; 2]);
-        }
-    }
 
     #[test]
     fn a_share_is_out_of_reach_only_once_more_than_its_budget_is_lost() {

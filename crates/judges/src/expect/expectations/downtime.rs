@@ -4,15 +4,15 @@ use super::limits::Limits;
 use super::shortfall::Shortfall;
 use super::subject::Subject;
 use super::{Judged, Miss, Run};
-use crate::measure::service::{Kind, Window};
+use crate::measure::service::Window;
 use crate::words::format::rounded;
-use squall_core::plan::{Expectation, GroupName, Plan};
+use squall_core::plan::{Expectation, GroupName, Operations, Plan};
 use squall_core::time::Duration;
 
 #[derive(Clone, Debug)]
 pub(super) struct Downtime {
     limits: Limits<Duration>,
-    kind: Kind,
+    kind: Operations,
     /// The groups among its clients that no expectation names. The successes of others hide their waits.
     unwatched_groups: Vec<(GroupName, Subject)>,
 }
@@ -26,7 +26,7 @@ impl Downtime {
         let names = plan.groups().iter().map(|group| group.name).filter(is_unwatched);
         Self {
             limits,
-            kind: if expectation.counts_only_writes() { Kind::Writes } else { Kind::All },
+            kind: expectation.operations(),
             unwatched_groups: names.map(|name| (name, Subject::of_group(name, plan))).collect(),
         }
     }
@@ -34,8 +34,9 @@ impl Downtime {
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
         let span = run.moments.lasted(self.limits.during, run.end)?;
         let (who, service) = match self.kind {
-            Kind::All => ("client", "service"),
-            Kind::Writes => ("write", "a successful write"),
+            Operations::All => ("client", "service"),
+            Operations::Reads => ("read", "a successful read"),
+            Operations::Writes => ("write", "a successful write"),
         };
         let Some(wait) = run.operations().longest_wait(self.kind, span.window()) else {
             return Err(Miss::Vacuous(format!("no {who} waited {span}")));
@@ -63,8 +64,8 @@ impl Downtime {
             (longest > limit).then(|| self.limits.shown(longest))
         };
 
-        if self.kind == Kind::All
-            && let Some(wait) = excessive_wait(run.subject, Kind::Writes)
+        if self.kind == Operations::All
+            && let Some(wait) = excessive_wait(run.subject, Operations::Writes)
         {
             return Some(format!("writes waited for {wait}. To limit that wait, add `of: Writes`"));
         }

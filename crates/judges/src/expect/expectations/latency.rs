@@ -5,10 +5,12 @@ use super::shortfall::{Shortfall, millionths};
 use super::{Judged, Miss, Run};
 use crate::measure::service::Operation;
 use crate::words::format::{count, counted};
+use squall_core::plan::Operations;
 use squall_core::time::Duration;
 
 #[derive(Clone, Debug)]
 pub(super) struct Latency {
+    pub(super) of: Operations,
     /// The percentile, in thousandths.
     pub(super) thousandths: u32,
     pub(super) limits: Limits<Duration>,
@@ -17,12 +19,17 @@ pub(super) struct Latency {
 impl Latency {
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
         let span = run.moments.lasted(self.limits.during, run.end)?;
-        let mut latencies = run.operations().latencies(span.window());
+        let mut latencies = run.operations().latencies(self.of, span.window());
+        let noun = match self.of {
+            Operations::All => "operation",
+            Operations::Reads => "read",
+            Operations::Writes => "write",
+        };
         if latencies.begun() == 0 && latencies.omitted == 0 {
-            return Err(Miss::Vacuous(format!("no operation that began {span} has ended")));
+            return Err(Miss::Vacuous(format!("no {noun} that began {span} has ended")));
         }
 
-        let begun = counted(latencies.begun(), "operation");
+        let begun = counted(latencies.begun(), noun);
         let mut sample = format!("{begun} began {span}, {} failed", count(latencies.failed));
         if latencies.omitted > 0 {
             sample += &format!(", and stuck clients could not begin {} more", count(latencies.omitted));
@@ -37,7 +44,7 @@ impl Latency {
                 let endless = Duration::from_nanos(u64::MAX);
                 let kind = if latencies.omitted > 0 { "failed or could not begin" } else { "failed" };
                 self.limits
-                    .judge(endless, format!("there is no p{name}, as too many operations {kind}; {sample}"))
+                    .judge(endless, format!("there is no p{name}, as too many {noun}s {kind}; {sample}"))
             }
         }
     }
@@ -46,7 +53,8 @@ impl Latency {
     pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
         let period = run.moments.lasted(self.limits.during, run.end).ok()?.window();
         let operations = run.operations();
-        let mut latencies = operations.latencies(period);
+        let mut latencies = operations.latencies(self.of, period);
+        let operations = operations.only(|operation| operation.is_among(self.of));
 
         let is_in_time = |operation: &Operation| {
             operation.is_done()

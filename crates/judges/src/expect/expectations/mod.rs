@@ -414,8 +414,8 @@ impl Watch {
             }
             Expectation::Settled { within } => Self::Settled(Box::new(Settled::new(within, plan))),
             Expectation::NoLaggards { within } => Self::NoLaggards(Box::new(NoLaggards::new(within, plan))),
-            Expectation::Latency { thousandths, at_least, at_most, during, .. } => {
-                Self::Latency(Latency { thousandths, limits: Limits { at_least, at_most, during } })
+            Expectation::Latency { of, thousandths, at_least, at_most, during, .. } => {
+                Self::Latency(Latency { of, thousandths, limits: Limits { at_least, at_most, during } })
             }
             Expectation::Downtime { at_least, at_most, during, .. } => {
                 let limits = Limits { at_least, at_most, during };

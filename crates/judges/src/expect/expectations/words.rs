@@ -2,7 +2,7 @@
 
 use crate::words::format::count;
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Expectation, Fault, Goodput, Moment, Span};
+use squall_core::plan::{Expectation, Fault, Goodput, Moment, Operations, Span};
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
 use std::fmt::Display;
@@ -13,6 +13,8 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
     let span = |it: Span| span(it, faults);
     let quoted = |time: Option<Duration>| time.map(|time| format!("\"{time}\""));
     let group = bound("clients", expectation.group().map(|name| format!("{:?}", name.as_str())));
+    let kind = expectation.operations();
+    let of = bound("of", (kind != Operations::All).then(|| format!("{kind:?}")));
     match *expectation {
         Expectation::LeaderWithin { bound, after } => {
             format!("LeaderWithin(bound: \"{bound}\", after: {})", moment(after))
@@ -37,10 +39,9 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
         Expectation::Latency { thousandths, at_least, at_most, during, .. } => {
             let limits = limits(quoted(at_least), quoted(at_most));
             let percentile = f64::from(thousandths) / 1e3;
-            format!("Latency({group}percentile: {percentile}, {limits}during: {})", span(during))
+            format!("Latency({of}{group}percentile: {percentile}, {limits}during: {})", span(during))
         }
         Expectation::Downtime { at_least, at_most, during, .. } => {
-            let of = bound("of", expectation.counts_only_writes().then_some("Writes"));
             format!(
                 "Downtime({of}{group}{}during: {})",
                 limits(quoted(at_least), quoted(at_most)),

@@ -4,7 +4,8 @@
 //! compared must share one threshold, which is that of the fastest. A run does not know its rivals, so it is
 //! measured by each of a few thresholds up to its own.
 
-use super::{Account, ClientOutage, PATIENCE, ServiceFigures, TIMES_USUAL, Window, median, ranked};
+use super::usual::limit_for;
+use super::{Account, ClientOutage, PATIENCE, ServiceFigures, Window, median, ranked};
 use crate::measure::faults::FaultSpan;
 use squall_core::plan::{Plan, Start};
 use squall_core::statistics::nearest_rank;
@@ -12,7 +13,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 
 /// The thresholds that comparisons choose from, in milliseconds.
-const THRESHOLDS: [u64; 7] = [150, 200, 300, 400, 500, 700, 1_000];
+const THRESHOLDS: [u64; 10] = [150, 200, 300, 400, 500, 600, 700, 800, 900, 1_000];
 
 /// The service of a run from some time on.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,14 +56,14 @@ impl Account<'_> {
         self.outages().last().is_some_and(|outage| outage.is_lasting)
     }
 
-    /// The highest threshold within five times the median latency of writes, or of reads if none succeeded.
+    /// The highest threshold that is as strict as a client that is used to the median latency of writes, or
+    /// of reads if none succeeded.
     pub fn own_threshold(&self) -> Duration {
         let median_of = |is_write: bool| {
             let successes = self.log.successes().filter(|success| success.is_write == is_write);
             median(successes.map(|success| self.duration_of(success)).collect())
         };
-        let limit =
-            median_of(true).or_else(|| median_of(false)).unwrap_or(PATIENCE).saturating_mul(TIMES_USUAL);
+        let limit = limit_for(median_of(true).or_else(|| median_of(false)).unwrap_or(PATIENCE));
 
         let thresholds = THRESHOLDS.map(Duration::from_millis);
         thresholds.into_iter().rfind(|threshold| *threshold <= limit).unwrap_or(thresholds[0])

@@ -4,6 +4,7 @@ use super::mean_wait::mean_wait;
 use super::uptime::uptime;
 use super::{Account, ClientOutage, Selection, Window};
 use crate::measure::statistics::Summary;
+use squall_core::plan::Operations;
 use squall_core::time::{Duration, Time};
 
 /// What some clients got in a run. `docs/reference/service.md` defines each figure.
@@ -96,7 +97,7 @@ impl Account<'_> {
 
     /// A percentile of the latency of all operations from this time on; none if it falls on a failure.
     pub fn latency_since(&self, start: Time, percent: u32) -> Option<Duration> {
-        self.all().latencies(Window::since(start)).percentile(percent * 1_000)
+        self.all().latencies(Operations::All, Window::since(start)).percentile(percent * 1_000)
     }
 
     /// The total length from `start` on of the waits that are longer than `threshold`, outages or not.
@@ -126,7 +127,7 @@ impl Account<'_> {
 impl Selection<'_> {
     /// The figures of these clients in the whole run.
     pub(super) fn figures(&self) -> ServiceFigures {
-        let mut latencies = self.latencies(Window::ALWAYS);
+        let mut latencies = self.latencies(Operations::All, Window::ALWAYS);
         ServiceFigures {
             latency_p50: latencies.percentile(50_000),
             latency_p90: latencies.percentile(90_000),

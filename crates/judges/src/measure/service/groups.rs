@@ -4,11 +4,11 @@
 //! A single client counts as **cut off** if its longest outage is more than twice as long as any wait of its
 //! group.
 
-use super::{Account, Kind, NOTICEABLE_WAIT, Selection, ServiceFigures, Window};
+use super::{Account, NOTICEABLE_WAIT, Selection, ServiceFigures, Window};
 use crate::measure::statistics::Summary;
 use squall_core::collections::SharedSort;
 use squall_core::ids::ClientId;
-use squall_core::plan::Plan;
+use squall_core::plan::{Operations, Plan};
 use squall_core::time::{Duration, Time};
 use std::cmp::Reverse;
 
@@ -112,7 +112,7 @@ impl Group<'_> {
             clients: self.clients,
             invoked: self.operations.begun.len() as u64,
             done: self.operations.succeeded.len() as u64,
-            longest: self.operations.longest_wait(Kind::All, Window::ALWAYS).map(|wait| wait.window),
+            longest: self.operations.longest_wait(Operations::All, Window::ALWAYS).map(|wait| wait.window),
             latency: None,
             figures: self.operations.figures(),
         }
@@ -126,7 +126,7 @@ impl Group<'_> {
 
         let mut singles = Vec::new();
         for operations in self.operations.by_client() {
-            if operations.waits_longer_than(limit).iter().any(|wait| operations.is_outage(wait)) {
+            if operations.waits_longer_than(limit).iter().any(|wait| wait.has_unserved) {
                 let client = operations.first().map(|operation| operation.client);
                 let alone = Self { name: self.name, clients: 1, operations };
                 singles.push(GroupService { client, ..alone.service() });

@@ -5,7 +5,8 @@
 //! thousand fast ones. That is *coordinated omission*. So the omitted operations count too, each from the
 //! time at which it should have begun.
 
-use super::{Ending, NOTICEABLE_WAIT, Operation, Selection, Window, median, ranked};
+use super::{Ending, FAR_SLOWER, NOTICEABLE_WAIT, Operation, Selection, Window, median, ranked};
+use squall_core::plan::Operations;
 use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
 
@@ -32,13 +33,13 @@ struct Omitted {
 }
 
 impl Selection<'_> {
-    /// The latencies of the operations that began in a period, or should have.
-    pub(crate) fn latencies(&self, period: Window) -> Latencies {
+    /// The latencies of the operations of a kind that began in a period, or should have.
+    pub(crate) fn latencies(&self, kind: Operations, period: Window) -> Latencies {
         let account = self.account;
         let is_noticeable = |operation| account.duration_of(operation) > NOTICEABLE_WAIT;
 
         let mut latencies = Latencies::default();
-        for operation in self.begun_in(period) {
+        for operation in self.begun_in(period).filter(|operation| operation.is_among(kind)) {
             if self.counts_as_failed(operation) {
                 latencies.failed += 1;
             } else if operation.is_done() || is_noticeable(operation) {
@@ -46,12 +47,10 @@ impl Selection<'_> {
             }
         }
 
-        let Some(pace) = self.pace() else { return latencies };
+        let Some(pace) = self.pace(kind) else { return latencies };
         let earlier = self.begun_in(Window { from: Time::ZERO, to: period.to });
         for stuck in earlier.filter(|operation| is_noticeable(operation)) {
-            if !account.is_unserved(stuck, account.end)
-                && !account.is_unusual(stuck, account.duration_of(stuck))
-            {
+            if !self.holds_up_others(stuck) {
                 continue;
             }
             let blocked = Window { from: stuck.began, to: account.end_of(stuck) };
@@ -64,16 +63,30 @@ impl Selection<'_> {
         latencies
     }
 
+    /// Whether an operation is so much worse than its client's others that these would have begun meanwhile.
+    fn holds_up_others(&self, operation: &Operation) -> bool {
+        let account = self.account;
+        let took = account.duration_of(operation);
+        operation.has_failed_by(account.end)
+            || account.exceeds_patience(took)
+            || account
+                .median_latency(operation)
+                .is_some_and(|median| took > median.saturating_mul(FAR_SLOWER))
+    }
+
     fn counts_as_failed(&self, operation: &Operation) -> bool {
         operation.has_failed_by(self.account.end)
             || (operation.ending == Ending::Open && self.is_overdue(operation))
     }
 
-    /// The usual time from one operation of a closed-loop client to its next; none for other clients.
-    fn pace(&self) -> Option<Duration> {
+    /// The usual time from one operation of a kind to the next, in a closed loop. A client that is stuck in
+    /// a write also omits reads.
+    fn pace(&self, kind: Operations) -> Option<Duration> {
         let think = self.account.log.think?;
         let pace = think.saturating_add(median(self.success_latencies().collect()).unwrap_or_default());
-        (pace > Duration::ZERO).then_some(pace)
+        let meant = self.begun_in(Window::ALWAYS).filter(|operation| operation.is_among(kind)).count();
+        let nanos = (u128::from(pace.nanos()) * self.begun.len() as u128).checked_div(meant as u128)?;
+        u64::try_from(nanos).ok().filter(|nanos| *nanos > 0).map(Duration::from_nanos)
     }
 }
 

@@ -1,17 +1,14 @@
 //! The operations of all clients, as `--history` has them.
 //!
-//! Each takes 52 bytes. They are kept because the periods that matter are often known only afterwards.
+//! Each takes 44 bytes. They are kept because the periods that matter are often known only afterwards.
 
 use super::waits::Wait;
 use super::{PATIENCE, Window};
 use squall_core::ids::{ClientId, OperationId, RecordId};
-use squall_core::plan::{Arrival, Plan};
+use squall_core::plan::{Arrival, Operations, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Outcome, Record};
 use std::sync::OnceLock;
-
-/// Stands for the previous latency of a client that has had no success: no operation is slow beside it.
-pub(super) const ENDLESS: Duration = Duration::from_nanos(u64::MAX);
 
 /// An operation of a client.
 #[derive(Clone, Copy, Debug)]
@@ -25,8 +22,6 @@ pub(crate) struct Operation {
     /// Later than any run while it is open.
     pub(super) ended: Time,
     pub(super) is_write: bool,
-    /// The latency of its client's last success of the same kind, read or write, before it began.
-    pub(super) previous_latency: Duration,
 }
 
 /// The outcome of an operation.
@@ -45,6 +40,14 @@ impl Operation {
         matches!(self.ending, Ending::Done)
     }
 
+    pub(crate) const fn is_among(&self, kind: Operations) -> bool {
+        match kind {
+            Operations::All => true,
+            Operations::Reads => !self.is_write,
+            Operations::Writes => self.is_write,
+        }
+    }
+
     pub(super) fn has_failed_by(&self, time: Time) -> bool {
         matches!(self.ending, Ending::Refused | Ending::Unknown) && self.ended <= time
     }
@@ -59,13 +62,8 @@ pub(crate) struct Log {
     pub(super) succeeded: Vec<u32>,
     /// The same for those that failed.
     pub(super) failed: Vec<u32>,
-    /// For each client, the latency of its last successful read and that of its last successful write.
-    last_latencies: Vec<[Duration; 2]>,
-    /// For each client, whether it has begun a write.
-    pub(super) is_writer: Vec<bool>,
-    /// For each named group, the number of its last client. Clients are numbered in the order of their
-    /// groups.
-    last_of_groups: Vec<u32>,
+    /// For each client, whether it has begun a read, and whether a write.
+    pub(super) has_begun: Vec<[bool; 2]>,
     /// The time within which an operation has to succeed to count as service.
     pub(super) deadline: Duration,
     /// The time after which a client gives an operation up.
@@ -86,17 +84,11 @@ impl Log {
         };
         let quiet = plan.settle.map(|settle| Window { from: settle.from, to: settle.loaded() });
 
-        let mut last_of_groups: Vec<u32> = Vec::new();
-        for group in plan.groups() {
-            last_of_groups.push(last_of_groups.last().unwrap_or(&0) + group.count);
-        }
         Self {
             operations: Vec::new(),
             succeeded: Vec::new(),
             failed: Vec::new(),
-            last_latencies: Vec::new(),
-            is_writer: Vec::new(),
-            last_of_groups,
+            has_begun: Vec::new(),
             deadline: plan.deadline().unwrap_or(PATIENCE),
             timeout: plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout),
             think,
@@ -109,13 +101,12 @@ impl Log {
     pub(crate) fn invoked(&mut self, record: &Record, id: OperationId, request: trace::Operation) {
         let Some(client) = record.node.as_client() else { return };
         self.known_outages.take();
-        if self.last_latencies.len() <= client.slot() {
-            self.last_latencies.resize(client.slot() + 1, [ENDLESS; 2]);
-            self.is_writer.resize(client.slot() + 1, false);
+        if self.has_begun.len() <= client.slot() {
+            self.has_begun.resize(client.slot() + 1, [false; 2]);
         }
 
         let is_write = !matches!(request, trace::Operation::Get { .. });
-        self.is_writer[client.slot()] |= is_write;
+        self.has_begun[client.slot()][usize::from(is_write)] = true;
         self.operations.push(Operation {
             id,
             record: record.id,
@@ -124,7 +115,6 @@ impl Log {
             began: record.time,
             ended: Window::ALWAYS.to,
             is_write,
-            previous_latency: self.last_latencies[client.slot()][usize::from(is_write)],
         });
     }
 
@@ -142,8 +132,6 @@ impl Log {
         };
 
         if operation.is_done() {
-            let latency = operation.ended.since(operation.began);
-            self.last_latencies[operation.client.slot()][usize::from(operation.is_write)] = latency;
             self.succeeded.push(index as u32);
         } else {
             self.failed.push(index as u32);
@@ -168,22 +156,8 @@ impl Log {
         self.succeeded.iter().map(|index| self.get(*index))
     }
 
-    pub(super) const fn has_groups(&self) -> bool {
-        !self.last_of_groups.is_empty()
-    }
-
-    /// The number of groups. The last one has the clients in no named group, and may be empty.
-    pub(super) const fn groups(&self) -> usize {
-        self.last_of_groups.len() + 1
-    }
-
-    /// The place of a client's group, from 0.
-    pub(super) fn group_of(&self, client: ClientId) -> usize {
-        self.last_of_groups.partition_point(|last| *last < client.0)
-    }
-
     /// The highest number of a client that has begun an operation.
     pub(super) fn clients(&self) -> usize {
-        self.last_latencies.len()
+        self.has_begun.len()
     }
 }

@@ -15,7 +15,6 @@ pub(crate) struct Selection<'a> {
     /// Those that succeeded, in the order in which they ended.
     pub(super) succeeded: Vec<u32>,
     slowest_success: OnceCell<Duration>,
-    pub(super) witnesses: OnceCell<Vec<u32>>,
 }
 
 /// How the operations ended that began in a period.
@@ -52,7 +51,7 @@ impl Account<'_> {
 
 impl<'a> Selection<'a> {
     const fn new(account: &'a Account<'a>, begun: Vec<u32>, succeeded: Vec<u32>) -> Self {
-        Self { account, begun, succeeded, slowest_success: OnceCell::new(), witnesses: OnceCell::new() }
+        Self { account, begun, succeeded, slowest_success: OnceCell::new() }
     }
 
     /// Those of its operations that meet a condition.
@@ -68,18 +67,13 @@ impl<'a> Selection<'a> {
 
     /// The operations of each client that has any.
     pub(crate) fn by_client(&self) -> Vec<Self> {
-        self.split(self.account.log.clients(), |operation| operation.client.slot())
-    }
-
-    /// Divides the operations into this many `parts`, and leaves out the empty ones.
-    pub(super) fn split(&self, parts: usize, part_of: impl Fn(&Operation) -> usize) -> Vec<Self> {
         let empty = |_| Self::new(self.account, Vec::new(), Vec::new());
-        let mut parts: Vec<Self> = (0..parts).map(empty).collect();
+        let mut parts: Vec<Self> = (0..self.account.log.clients()).map(empty).collect();
         for &index in &self.begun {
-            parts[part_of(self.get(index))].begun.push(index);
+            parts[self.get(index).client.slot()].begun.push(index);
         }
         for &index in &self.succeeded {
-            parts[part_of(self.get(index))].succeeded.push(index);
+            parts[self.get(index).client.slot()].succeeded.push(index);
         }
         parts.retain(|part| !part.begun.is_empty());
         parts

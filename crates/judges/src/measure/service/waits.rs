@@ -1,15 +1,14 @@
 //! When clients went without service.
 //!
 //! A *wait* is a period in which clients want service and no operation succeeds. So each lies in a *gap*
-//! between two successes. A wait is an *outage* if it is noticeable, and its operations failed or were late.
+//! between two successes. A wait is an *outage* if it is noticeable, and one of its operations failed or
+//! was late.
 
-use super::{Account, NOTICEABLE_WAIT, Operation, PATIENCE, Selection};
+use super::left_behind::{Clients, Gap};
+use super::{Account, NOTICEABLE_WAIT, Operation, Selection};
 use squall_core::collections::SharedSort;
+use squall_core::plan::Operations;
 use squall_core::time::{Duration, Time};
-
-/// This many unserved operations in a row belong to one wait, however far apart they are. Two failures of
-/// different clients may each have their own reason, such as an outdated leader.
-const SERIES: u64 = 3;
 
 /// A period of a run, such as one in which clients asked and nobody was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,28 +65,28 @@ impl ClientOutage {
     }
 }
 
-/// The successes that end a wait.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
-    All,
-    Writes,
-}
-
 /// A period in which clients wanted service and no operation succeeded.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Wait {
     pub(crate) window: Window,
     /// Whether no success followed it.
     pub(crate) is_lasting: bool,
-    /// Number of its operations that failed or were late. Counting may end once one has failed.
-    unserved: u64,
-    has_failure: bool,
+    /// Whether one of its operations failed or was late.
+    pub(super) has_unserved: bool,
+    /// Whether the clients of all such operations were left behind before it, and whether after it.
+    is_left_behind: [bool; 2],
 }
 
 impl Account<'_> {
     /// The outages of all clients, in order of time.
     pub(crate) fn outages(&self) -> Vec<ClientOutage> {
         self.all().outages()
+    }
+
+    /// Whether some clients would have had an outage, had others not been served around it.
+    pub(crate) fn has_left_clients_behind(&self) -> bool {
+        let waits = self.all().all_waits_in_gaps(|gap| gap.length() > NOTICEABLE_WAIT);
+        waits.iter().any(Wait::is_only_of_those_left_behind)
     }
 }
 
@@ -127,53 +126,52 @@ impl Selection<'_> {
             return Vec::new();
         }
         let mut waits = self.noticeable_waits();
-        waits.retain(|wait| self.is_outage(wait));
+        waits.retain(|wait| wait.has_unserved);
         waits
     }
 
     /// The waits above the threshold, for any success or for a successful write, in order of time.
-    pub(super) fn noticeable_waits(&self) -> Vec<Wait> {
+    fn noticeable_waits(&self) -> Vec<Wait> {
         let of_all = self.waits_longer_than(NOTICEABLE_WAIT);
-        joined([self.waits_of_writes(&of_all), of_all].concat())
+        joined([self.waits_for(Operations::Writes, &of_all), of_all].concat())
     }
 
     /// The longest part of a wait within a period, however short; the latest of several. None if nobody
     /// waited then.
-    pub(crate) fn longest_wait(&self, kind: Kind, period: Window) -> Option<Wait> {
+    pub(crate) fn longest_wait(&self, kind: Operations, period: Window) -> Option<Wait> {
         let longest = |waits: &[Wait]| {
             let parts =
                 waits.iter().filter_map(|wait| Some(Wait { window: wait.window.within(period)?, ..*wait }));
             parts.max_by_key(|part| (part.window.length(), part.window.from))
         };
 
-        let mut waits = self.waits_longer_than(NOTICEABLE_WAIT);
-        if kind == Kind::Writes {
-            waits = self.waits_of_writes(&waits);
-        }
+        let mut waits = self.waits_for(kind, &self.waits_longer_than(NOTICEABLE_WAIT));
         if longest(&waits).is_none_or(|wait| wait.window.length() <= NOTICEABLE_WAIT) {
             // There is a short wait before nearly every success, so these are looked at only if need be.
             let is_near = |gap: Window| period.from <= gap.to && gap.from < period.to;
-            waits.extend(
-                self.only(|operation| kind == Kind::All || operation.is_write).waits_in_gaps(is_near),
-            );
+            waits.extend(self.only(|operation| operation.is_among(kind)).waits_in_gaps(is_near));
         }
         longest(&waits)
     }
 
-    /// The waits of writes above the threshold in order of time, given those of all operations.
-    fn waits_of_writes(&self, of_all: &[Wait]) -> Vec<Wait> {
-        let log = self.account.log;
-        if self.begun_in(Window::ALWAYS).all(|operation| operation.is_write) {
+    /// The waits above the threshold for a success of this kind in order of time, given those for any.
+    fn waits_for(&self, kind: Operations, of_all: &[Wait]) -> Vec<Wait> {
+        let is_meant = |operation: &Operation| operation.is_among(kind);
+        if self.begun_in(Window::ALWAYS).all(is_meant) {
             return of_all.to_vec();
         }
-        let mut waits = self.only(|operation| operation.is_write).waits_longer_than(NOTICEABLE_WAIT);
+        let mut waits = self.only(is_meant).waits_longer_than(NOTICEABLE_WAIT);
 
-        // A client that hangs in a read begins no write. So writes also wait while writers get nothing.
-        let is_of_writer = |operation: &Operation| log.is_writer[operation.client.slot()];
-        if self.begun_in(Window::ALWAYS).all(is_of_writer) {
+        // A client that hangs in a read begins no write. So writes also wait while writers get nothing, and
+        // likewise for reads.
+        let has_begun = &self.account.log.has_begun;
+        let uses_kind = |operation: &Operation| {
+            has_begun[operation.client.slot()][usize::from(kind == Operations::Writes)]
+        };
+        if self.begun_in(Window::ALWAYS).all(uses_kind) {
             waits.extend(of_all);
         } else {
-            waits.extend(self.only(is_of_writer).waits_longer_than(NOTICEABLE_WAIT));
+            waits.extend(self.only(uses_kind).waits_longer_than(NOTICEABLE_WAIT));
         }
         joined(waits)
     }
@@ -187,82 +185,76 @@ impl Selection<'_> {
 
     /// The waits in the gaps that meet a condition.
     fn waits_in_gaps(&self, is_meant: impl Fn(Window) -> bool) -> Vec<Wait> {
+        let mut waits = self.all_waits_in_gaps(is_meant);
+        waits.retain(|wait| !wait.is_only_of_those_left_behind());
+        waits
+    }
+
+    /// The same, with the waits of clients that were left behind.
+    fn all_waits_in_gaps(&self, is_meant: impl Fn(Window) -> bool) -> Vec<Wait> {
+        let clients = Clients::new(self);
         let mut waits = Vec::new();
-        let mut from = Time::ZERO;
+        let (mut from, mut previous) = (Time::ZERO, None);
 
         // Once a later operation has succeeded, an open one no longer shows that the cluster is down. Without
         // this rule one lost request would turn all pauses between the next operations into waits.
         let mut overtaken = None;
-        let mut candidates = self.witnesses();
+        let mut candidates = self.begun.as_slice();
 
         for success in self.succeeded.iter().copied().map(Some).chain([None]) {
             let to = success.map_or(self.account.end, |index| self.get(index).ended);
-            let gap = Window { from, to };
-            if is_meant(gap) {
+            let gap = Gap { window: Window { from, to }, ends: [previous, success] };
+            if is_meant(gap.window) {
                 let passed = candidates.iter().take_while(|index| Some(**index) <= overtaken).count();
                 candidates = &candidates[passed..];
-                self.add_waits(gap, candidates, success.is_none(), &mut waits);
+                self.add_waits(gap, candidates, &clients, &mut waits);
             }
             overtaken = overtaken.max(success);
-            from = to;
+            (from, previous) = (to, success);
         }
         waits
     }
 
     /// Adds the waits of these operations within one gap.
-    fn add_waits(&self, gap: Window, candidates: &[u32], is_last_gap: bool, waits: &mut Vec<Wait>) {
+    fn add_waits(&self, gap: Gap, candidates: &[u32], clients: &Clients<'_, '_>, waits: &mut Vec<Wait>) {
+        let Gap { window: whole, ends: [_, next_success] } = gap;
         let of_earlier_gaps = waits.len();
-        let is_noticeable = gap.length() > NOTICEABLE_WAIT;
-        let mut series = 0;
-        let mut last_client = None;
+        let is_noticeable = whole.length() > NOTICEABLE_WAIT;
 
         let operations = candidates.iter().map(|index| self.get(*index));
-        for operation in operations.take_while(|operation| operation.began <= gap.to) {
-            let to = operation.ended.min(gap.to);
-            let began_with_next_gap = operation.began == gap.to && operation.ended > gap.to;
-            if to < gap.from || began_with_next_gap {
+        for operation in operations.take_while(|operation| operation.began <= whole.to) {
+            let to = operation.ended.min(whole.to);
+            let began_with_next_gap = operation.began == whole.to && operation.ended > whole.to;
+            if to < whole.from || began_with_next_gap {
                 continue;
             }
-            let window = Window { from: operation.began.max(gap.from), to };
-            let is_unserved = self.account.is_unserved(operation, gap.to);
-            let has_failure = operation.has_failed_by(gap.to);
-            let mut wait =
-                Wait { window, is_lasting: is_last_gap, unserved: is_unserved.into(), has_failure };
+            let window = Window { from: operation.began.max(whole.from), to };
+            let has_unserved = self.account.is_unserved(operation, whole.to);
+            let is_left_behind = if has_unserved && is_noticeable {
+                clients.is_left_behind(operation, gap)
+            } else {
+                [true; 2]
+            };
+            let mut wait = Wait { window, is_lasting: next_success.is_none(), has_unserved, is_left_behind };
 
             // Clients that fail fast are hardly ever waiting, so the pauses between failures have to count.
             let mut since = window.from;
-            if is_unserved {
-                series += 1;
-                if last_client.replace(operation.client) == Some(operation.client) || series >= SERIES {
-                    let quiet = self.account.log.quiet.filter(|quiet| quiet.to <= window.from);
-                    since = quiet.map_or(gap.from, |quiet| quiet.to);
-                }
+            if has_unserved {
+                let quiet = self.account.log.quiet.filter(|quiet| quiet.to <= window.from);
+                since = quiet.map_or(whole.from, |quiet| quiet.to);
             }
             while waits.len() > of_earlier_gaps
                 && let Some(earlier) = waits.pop_if(|earlier| earlier.window.to >= since)
             {
-                wait = Wait { unserved: earlier.unserved + wait.unserved, ..earlier.with(wait) };
+                wait = earlier.with(wait);
             }
             waits.push(wait);
 
             // Further operations can add nothing, and in a backlog there are very many.
-            if wait.window == gap && (wait.has_failure || !is_noticeable) {
+            if wait.window == whole && (wait.is_left_behind == [false; 2] || !is_noticeable) {
                 break;
             }
         }
-    }
-
-    /// Whether a noticeable wait is an outage. One late operation may be bad luck, such as a lost request
-    /// that is repeated. So it is enough only if it holds up a closed loop, or if the wait is long.
-    pub(super) fn is_outage(&self, wait: &Wait) -> bool {
-        let (log, length) = (self.account.log, wait.window.length());
-        let holds_up_loop = log.think.is_some_and(|think| length > think);
-        let is_long = match self.account.late_after {
-            Some(_) => length > PATIENCE,
-            None => self.account.exceeds_patience(length),
-        };
-        let one_is_enough = wait.has_failure || holds_up_loop || is_long;
-        wait.unserved >= if one_is_enough { 1 } else { 2 }
     }
 }
 
@@ -272,9 +264,14 @@ impl Wait {
         Self {
             window: Window { from: self.window.from, to: self.window.to.max(later.window.to) },
             is_lasting: self.is_lasting || later.is_lasting,
-            unserved: self.unserved.max(later.unserved),
-            has_failure: self.has_failure || later.has_failure,
+            has_unserved: self.has_unserved || later.has_unserved,
+            is_left_behind: [0, 1].map(|side| self.is_left_behind[side] && later.is_left_behind[side]),
         }
+    }
+
+    /// Whether it would be an outage, but shows only the trouble of clients that others have left behind.
+    fn is_only_of_those_left_behind(&self) -> bool {
+        self.has_unserved && self.window.length() > NOTICEABLE_WAIT && self.is_left_behind != [false; 2]
     }
 }
 

@@ -97,6 +97,9 @@ enum Expected {
     /// not begin. Needs one limit or both.
     #[value(example = Latency(percentile: 99, at_most: "50ms"))]
     Latency {
+        /// For which operations.
+        #[value(off = All, example = Reads)]
+        of: plan::Operations,
         /// For which group of clients.
         #[value(without = "all clients", example = "east")]
         clients: Option<GroupName>,
@@ -118,8 +121,8 @@ enum Expected {
     #[value(example = Downtime(at_most: "2s"))]
     Downtime {
         /// For which operations.
-        #[value(off = All, example = Writes, is = only_writes)]
-        of: Operations,
+        #[value(off = All, example = Writes)]
+        of: plan::Operations,
         /// For which group of clients.
         #[value(without = "all clients", example = "east")]
         clients: Option<GroupName>,
@@ -251,24 +254,14 @@ enum Expected {
 }
 
 /// Which operations count.
-#[describe]
+#[describe(of = plan::Operations)]
 enum Operations {
     /// Reads and writes. A successful read ends a downtime, even if no write succeeds.
     All,
+    /// Gets.
+    Reads,
     /// Puts, deletes and compare-and-sets.
     Writes,
-}
-
-impl From<Operations> for bool {
-    fn from(operations: Operations) -> Self {
-        matches!(operations, Operations::Writes)
-    }
-}
-
-impl From<bool> for Operations {
-    fn from(only_writes: bool) -> Self {
-        if only_writes { Self::Writes } else { Self::All }
-    }
 }
 
 /// How much service has to return.

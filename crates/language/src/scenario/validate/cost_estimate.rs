@@ -53,7 +53,7 @@ const COPIES: f64 = 6.0;
 const CHECKED: f64 = 30.0;
 
 /// Bytes kept of each client operation, from which service is measured.
-const OPERATION: f64 = 52.0;
+const OPERATION: f64 = 44.0;
 
 /// Bytes kept of each fault for the report.
 const FAULT: f64 = 700.0;

@@ -5,7 +5,9 @@ use super::setting::Setting;
 use crate::scenario::nearest::nearest;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{EXPECT, Path};
-use squall_core::plan::{End, Event, Expectation, Goodput, Implementation, Logs, Moment, Plan, Span, Start};
+use squall_core::plan::{
+    End, Event, Expectation, Goodput, Implementation, Logs, Moment, Operations, Plan, Span, Start,
+};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 
@@ -82,16 +84,21 @@ impl Check<'_> {
             _ => {}
         }
         self.subject(expectation, notes);
-        self.writers(expectation, notes);
+        self.operations(expectation, notes);
         self.measure(expectation, notes);
     }
 
-    /// Checks that some client writes, if an expectation counts only writes.
-    fn writers(&self, expectation: Expectation, notes: &mut Notes<'_>) {
-        let needs_writes = expectation.counts_only_writes() && !notes.are_in_part();
-        if needs_writes && super::load::only_read(self.plan, expectation.group()) {
-            let help = "remove `of: Writes`, or give `put` a share in their `mix`";
-            notes.error(&self.path.field("of"), "these clients only read", help);
+    /// Checks that some client begins the operations that an expectation counts.
+    fn operations(&self, expectation: Expectation, notes: &mut Notes<'_>) {
+        let kind = expectation.operations();
+        let (message, operation) = match kind {
+            Operations::All => return,
+            Operations::Reads => ("these clients only write", "get"),
+            Operations::Writes => ("these clients only read", "put"),
+        };
+        if !notes.are_in_part() && super::load::never_begin(self.plan, expectation.group(), kind) {
+            let help = format!("remove `of: {kind:?}`, or give `{operation}` a share in their `mix`");
+            notes.error(&self.path.field("of"), message, help);
         }
     }
 

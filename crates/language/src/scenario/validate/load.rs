@@ -6,7 +6,7 @@ use crate::scenario::path::CLIENTS;
 use crate::scenario::plain_values::LONGEST;
 use crate::scenario::schema;
 use crate::scenario::schema::mean_between;
-use squall_core::plan::{Arrival, Clients, Expectation, GroupName, Plan, Property, Sessions};
+use squall_core::plan::{Arrival, Clients, Expectation, GroupName, Operations, Plan, Property, Sessions};
 use squall_core::time::{Duration, Time};
 use std::collections::BTreeMap;
 
@@ -125,15 +125,18 @@ fn check_requests(clients: &schema::Clients, nodes: u32, run: Duration, notes: &
 pub(super) fn doubtful_retries(plan: &Plan, notes: &mut Notes<'_>) {
     let is_point = plan.expectations.contains(&Expectation::Violates(Property::ExactlyOnce));
     let asks_twice = |clients: &Clients| clients.retry_after.is_some() && clients.sessions.is_none();
-    if plan.clients.as_ref().is_some_and(asks_twice) && !is_point && !only_read(plan, None) {
+    if plan.clients.as_ref().is_some_and(asks_twice)
+        && !is_point
+        && !never_begin(plan, None, Operations::Writes)
+    {
         let message = "without sessions a repeated operation may take effect twice";
         let help = "add `sessions: true`, or expect it: `Violates(ExactlyOnce)`";
         notes.warn(&CLIENTS.field("retry_after"), message, help);
     }
 }
 
-/// Whether the clients of the `named` group, or else all clients, exist and never write.
-pub(super) fn only_read(plan: &Plan, named: Option<GroupName>) -> bool {
+/// Whether the clients of the `named` group, or else all clients, exist and never read, or never write.
+pub(super) fn never_begin(plan: &Plan, named: Option<GroupName>, kind: Operations) -> bool {
     let Some(clients) = &plan.clients else { return false };
 
     let groups = clients.groups.iter().filter(|group| named.is_none_or(|name| name == group.name));
@@ -143,6 +146,9 @@ pub(super) fn only_read(plan: &Plan, named: Option<GroupName>) -> bool {
     }
 
     // A group that does not exist has no mix, and an error of its own.
-    let has_scripted_write = clients.requests.iter().any(|request| !request.reads);
-    !has_scripted_write && !mixes.is_empty() && mixes.iter().all(|mix| mix.put == 0 && mix.cas == 0)
+    let reads = kind == Operations::Reads;
+    let is_scripted = clients.requests.iter().any(|request| request.reads == reads);
+    !is_scripted
+        && !mixes.is_empty()
+        && mixes.iter().all(|mix| if reads { mix.get } else { mix.put + mix.cas } == 0)
 }
