@@ -102,6 +102,50 @@ test('a stranger sees who led, when, and why it changed', async () => {
   await page.close();
 });
 
+test('under a light load the page lists the outages of the report, and no others', async () => {
+  const scenario = scenarioOf(
+    'light',
+    `seed: 1, duration: "8s", cluster: (voters: 3, raft: (pre_vote: true)),
+    clients: (count: 2, arrival: OpenLoop(rate: 5)), faults: [(at: "5s", do: Crash(Leader))]`,
+  );
+  const { service, elections } = JSON.parse(execFileSync(SQUALL, ['run', scenario, '--json'])).runs[0];
+  const page = await open(pageOf(scenario, 'light'));
+  const lines = await page.$$eval('.story .outage', (all) => all.map((line) => line.textContent));
+
+  const named = (periods, name) => periods.map(({ from_ns }) => `${(from_ns / 1e9).toFixed(3)} s${name}`);
+  assert.deepEqual(
+    lines.map((line) => line.replace(/ (of|for) .*/, '')).sort(),
+    [...named(service.outages, 'Outage'), ...named(elections, 'No leader')].sort(),
+  );
+  assert.ok(service.outages.length > 0);
+  await page.close();
+});
+
+test('captions and lanes say who is down, however the faults overlap', async () => {
+  const scenario = scenarioOf(
+    'overlap',
+    `duration: "3s", cluster: (voters: 5, first_leader: 1), faults: [
+      (at: "400ms", until: "800ms", do: Pause(Node(2))),
+      (at: "500ms", until: "1500ms", overlap: true, do: Crash(Node(2))),
+      (at: "900ms", until: "1s", overlap: true, do: Pause(Node(2))),
+      (at: "1100ms", until: "1500ms", do: Pause(Nodes([3, 4]))),
+      (at: "1200ms", until: "1500ms", do: Crash(Node(5))), (at: "2500ms", do: Crash(All))]`,
+  );
+  const page = await open(pageOf(scenario, 'overlap'));
+  const { story, lane } = await page.evaluate(() => ({
+    story: player.film.story.map(({ at, title, text }) => `${at / 1e6} ${title}: ${text}`).join('\n'),
+    lane: player.timeline.lanes[1].filter(({ what }) => /down|paused/.test(what)),
+  }));
+  assert.deepEqual(
+    lane.map(({ what, from, to }) => `${what} ${from / 1e6} ${to / 1e6}`),
+    ['paused 400 500', 'down 500 1500', 'down 2500 3000'],
+  );
+  assert.doesNotMatch(story, /n2 goes on|^900 n2 freezes|^1200 .*goes on as leader/m);
+  assert.match(story, /^1500 n2 is back/m);
+  assert.match(story, /^2500 .*None of five voters is left/m);
+  await page.close();
+});
+
 test('a link shows its moment, and a click on an event its causes', async () => {
   const page = await open(join(FOLDER, 'crash.html'), { hash: '#t=5.188s' });
   assert.equal(await textOf(page, 'output'), '5.1880 s');
@@ -150,15 +194,18 @@ nightly('a split brain has two leaders', async () => {
       'split',
     ),
   );
-  assert.match(await textOf(page, '.reigns'), /n3 led from 3\.0 s for 3 s.*n1 led from 3\.0 s for 3 s/);
+  assert.match(
+    await textOf(page, '.reigns'),
+    /n3 led from 3\.0 s for 3 s.*n1 led as a rival from 3\.0 s for 3 s/,
+  );
   await page.close();
 });
 
-nightly('a split brain is no time without a leader', async () => {
+nightly('a rival leads while the report has no effective leader', async () => {
   const page = await open(pageOf('bugs/vote-not-persisted', 'rival'));
   assert.match(
     await textOf(page, '.reigns'),
-    /n1 was cut off: no leader for 259 ms.*n3 led from 0\.266 s for 734 ms$/,
+    /n1 was cut off: no leader for 993 ms.*n3 led as a rival from 0\.266 s for 734 ms$/,
   );
   await page.close();
 });
@@ -309,12 +356,17 @@ nightly('a click tells what a cut link or an entry is', async () => {
 
 nightly('the timeline explains faults and outages, and zooms', async () => {
   const page = await open(join(FOLDER, 'crash.html'));
-  await clickTimeline(page, 10, 48);
+  await clickTimeline(page, 10, 67);
   assert.match(
     await textOf(page, '.why'),
     /Crash of n4.*From 5\.000 s to 15\.000 s.*What it led to.*n2 is leader in term 2/,
   );
   await clickTimeline(page, 5.1, 29);
+  assert.match(
+    await textOf(page, '.why'),
+    /Outage of .*clients had no service.*no leader for 190 ms: n4 crashed/,
+  );
+  await clickTimeline(page, 5.1, 48);
   assert.match(await textOf(page, '.why'), /No leader for 190 ms.*n4 crashed/);
   await page.click('[aria-label="Zoom in"]');
   assert.equal(await page.evaluate(() => Math.round((player.timeline.to - player.timeline.from) / 1e9)), 8);

@@ -58,8 +58,8 @@ nightly('the list has each outage and each opening, and the stage each breaker o
 
   const lines = await textsOf(user, '.story li span');
   const outages = await user.page.evaluate(() => player.head.outages.length);
-  assert.ok(outages > 1);
-  assert.equal(lines.filter((line) => /^(No leader|Nobody served) for/.test(line)).length, outages);
+  assert.ok(outages > 0);
+  assert.equal(lines.filter((line) => /^Outage of/.test(line)).length, outages);
 
   const counts = await user.page.$$eval('.story .defence small', (all) =>
     all.filter((it) => /breaker/.test(it.parentNode.textContent)).map((it) => it.textContent),
@@ -86,9 +86,12 @@ nightly('the list has each outage and each opening, and the stage each breaker o
   }
 
   await user.page.$$eval('.story .outage button', (buttons) =>
-    buttons.find((button) => /Nobody/.test(button.textContent)).click(),
+    buttons.find((button) => /Outage/.test(button.textContent)).click(),
   );
-  assert.match(await user.text('.why'), /Nobody served for.*From [\d.]+ s to [\d.]+ s: ./);
+  assert.match(
+    await user.text('.why'),
+    /Outage of.*From [\d.]+ s to [\d.]+ s .*served nobody for [\d.]+\sm?s: ./,
+  );
   await user.page.close();
 });
 

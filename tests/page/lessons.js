@@ -26,7 +26,7 @@ after(() => {
 /** Opens the page for a user who has done no lesson yet. */
 async function newcomer(hash = '') {
   const user = await Driver.open(browser, server.address);
-  await user.page.evaluate(() => localStorage.clear());
+  await user.page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
   if (hash) await user.visit(hash);
   return user;
 }

@@ -76,14 +76,56 @@ test('servers crash, pause and lose their links, and come back', async () => {
   await user.page.close();
 });
 
-test('undo brings back the free play from before a new start', async () => {
+test('undo brings back the free play from before a new start, a lesson or a reload', async () => {
   const { user, leader } = await settled();
+  const untouched = await user.digest();
   await user.at(leader, 'Crash');
   const digest = await user.digest();
-  await user.inPanel('Options', 'Start over');
-  assert.notEqual(await user.digest(), digest);
+
+  const startOver = () => user.inPanel('Options', 'Start over');
+  const playAfterLesson = async () => {
+    await user.visit('lesson=1');
+    await user.page.evaluate(() => session.experiment());
+    await user.page.waitForFunction(() => !session.lesson);
+  };
+  const reload = async () => {
+    await addressOf(user.page);
+    await user.page.reload();
+    await user.page.waitForSelector('html[data-ready]');
+  };
+  const playInOtherTab = async () => {
+    const other = await Driver.open(browser, `${server.address}#t=0.6s`);
+    await other.at(leader, 'Freeze');
+    await other.page.close();
+  };
+  for (const steps of [[startOver], [playAfterLesson, reload], [startOver, playInOtherTab, reload, reload]]) {
+    for (const step of steps) await step();
+    assert.notEqual(await user.digest(), digest);
+    await user.press('Undo');
+    assert.equal(await user.digest(), digest);
+  }
+
+  await reload();
   await user.press('Undo');
-  assert.equal(await user.digest(), digest);
+  assert.equal(await user.digest(), untouched);
+  await user.page.close();
+});
+
+test('the panel of failures begins without any cure, and aims only at nodes that take part', async () => {
+  const { user, leader, others } = await settled();
+  await user.inPanel('Failures');
+  assert.equal(await user.page.$('.failures [aria-checked=true]'), null);
+
+  const [last, isolated, frozen, crashed] = others;
+  await user.at(crashed, 'Crash');
+  await user.inPanel('Failures', `Freeze n${frozen}`, `Isolate n${isolated}`);
+  const buttons = () => user.page.$$eval('.failures .offer', (all) => all.map((it) => it.textContent).join());
+  assert.match(await buttons(), new RegExp(`^Reconnect n${isolated},Wake n${frozen},Flood`));
+  assert.doesNotMatch(await buttons(), new RegExp(`Flood.*n[${crashed}${frozen}${isolated}]`));
+
+  await user.at(leader, 'Crash');
+  await user.inPanel('Failures');
+  assert.match(await buttons(), new RegExp(`Flood n${last},Load example,Set x = 1 at n${last}$`));
   await user.page.close();
 });
 
@@ -97,8 +139,8 @@ test('a node is back only if it runs, and the end of a run deposes no leader', a
   await user.goTo(2);
   const titles = await user.page.evaluate(() => player.film.story.map((caption) => caption.title));
   assert.deepEqual(
-    titles.filter((title) => title.endsWith('back')),
-    ['n2 is back'],
+    titles.filter((title) => /(back|down)$/.test(title)),
+    ['n2 is back', 'n3 stays down'],
   );
   assert.doesNotMatch(await user.server(1), /no majority/);
   await user.page.close();
@@ -416,7 +458,7 @@ nightly('each of the four failures does its harm, unless its cure is on', async 
     { failure: 'Isolate', cure: 'Pre-vote', sign: /candidate for term 2/, usually: true },
     { failure: 'Freeze', cure: 'Circuit breakers', sign: /opens a circuit breaker/, usually: false },
     { failure: 'Flood', cure: 'Priority', sign: new RegExp(`n${leader} steps down`), usually: true },
-    { failure: 'Corrupt', cure: 'Checksums', sign: /believes a corrupted/, usually: false },
+    { failure: 'Corrupt', cure: 'Checksums', sign: /believes a corrupted/, usually: true },
   ];
   for (const { failure, cure, sign, usually } of cases) {
     await user.inPanel('Failures', failure);
@@ -463,7 +505,7 @@ nightly('the panel of failures sets x, and ends a retry storm with backoff', asy
 
 nightly('a rejected message does not count as heard', async () => {
   const { user } = await settled();
-  await user.inPanel('Failures', 'Corrupt');
+  await user.inPanel('Failures', 'Checksums', 'Corrupt');
   await user.until(/candidate for term 2/);
   const [, silence] = /heard nothing from n\d for ([\d.]+)\sms/.exec(await user.text('.caption'));
   assert.ok(silence * 1e6 >= (await user.page.evaluate(() => player.head.election_timeout[0])), silence);
@@ -475,9 +517,15 @@ test('a link with nothing but a moment shows the free play of release 0.1.1', as
     network: (default: (latency: Uniform("10ms", "15ms")), clients: (latency: Constant("10ms"))),
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))`;
   const user = await Driver.open(browser, `${linkTo(released)}&t=1s`);
-  const then = await user.place();
+  // That cluster had checksums. They change the bytes of messages, and so the digest, but no event.
+  const shown = () =>
+    user.page.evaluate(() => {
+      const { kind, node, time } = player.film.run;
+      return [player.time, kind, node, time].join();
+    });
+  const then = await shown();
   await user.visit('t=1s');
-  assert.deepEqual(await user.place(), then);
+  assert.ok((await shown()) === then);
   await user.page.close();
 });
 

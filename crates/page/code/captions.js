@@ -2,7 +2,7 @@
 
 import { button, labelled, make, setText } from './elements.js';
 import { countTimesUpTo } from './state.js';
-import { moment, troubleNote } from './words.js';
+import { moment, troubleNote, troubleReason } from './words.js';
 
 /** @import { Player } from './player.js' */
 
@@ -114,7 +114,7 @@ export class Captions {
     return make('li', caption.kind, item);
   }
 
-  /** @param {Outage | SlowPeriod} period */
+  /** @param {Trouble} period */
   troubleItem(period) {
     const note = troubleNote(period);
     const show = () => {
@@ -124,18 +124,19 @@ export class Captions {
     const item = button('', show, 'plain');
     item.append(
       make('time', '', moment(period.from)),
-      make('span', '', note.title, make('small', '', period.why ?? '')),
+      make('span', '', note.title, make('small', '', troubleReason(period))),
     );
     return make('li', 'outage', item);
   }
 }
 
 /**
- * The captions, outages and slow periods of a run by their beginnings. At the same moment, captions go first.
+ * The captions and the troubles of a run by their beginnings. At the same moment, captions go first.
  * @param {Film} film
  */
 function linesOf({ run, story }) {
-  const troubles = [...run.head.outages, ...run.head.slow_periods].map((period) => ({
+  const { leaderless, outages, slow_periods } = run.head;
+  const troubles = [...leaderless, ...outages, ...slow_periods].map((period) => ({
     ...period,
     at: period.from,
   }));

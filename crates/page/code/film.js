@@ -42,16 +42,18 @@ export function headUpTo(head, horizon) {
 
   // That nobody leads is plain at once. Its reason, and whether anything else is an outage, depend on its
   // end.
-  const outages = head.outages.filter(hasBegun).flatMap((outage) => {
-    const whole = outage.whole && isPast(outage.whole[1]) ? outage.whole : null;
-    if (isPast(outage.to)) return [{ ...outage, whole }];
-    return outage.leader === null ? [{ ...outage, to: horizon, whole, why: null, faults: [] }] : [];
-  });
+  const leaderless = head.leaderless
+    .filter(hasBegun)
+    .map((period) => (isPast(period.to) ? period : { ...period, to: horizon, why: null, faults: [] }));
+  const outages = head.outages
+    .filter((outage) => isPast(outage.to))
+    .map((outage) => ({ ...outage, phases: outage.phases.filter((phase) => isPast(phase.to)) }));
 
   return {
     ...head,
     end: horizon,
     outages,
+    leaderless,
     reigns: head.reigns.filter(hasBegun).map((reign) => ({ ...reign, to: Math.min(reign.to, horizon) })),
     faults: head.faults.filter(hasBegun).map((fault) => (isPast(fault.to) ? fault : { ...fault, to: null })),
     slow_periods: head.slow_periods.filter((period) => isPast(period.to)),

@@ -163,7 +163,7 @@ export class LabStoryteller extends Storyteller {
     const fault = this.run.head.faults[this.run.faultStarted.fault[at]];
     if (fault?.action !== 'crash') return super.fault(at, state);
 
-    const leaders = fault.nodes.filter((node) => state.servers[node - 1].role === Role.leader);
+    const leaders = this.leadersHitBy(fault);
     const led = leaders.length > 0 ? `${names(leaders)} led. ` : '';
     const title = `${names(fault.nodes)} ${fault.nodes.length === 1 ? 'crashes' : 'crash'}`;
     this.add(at, 'fault', title, `${led}A crash ends all goroutines, and only the persister is kept.`);

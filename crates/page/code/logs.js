@@ -2,7 +2,7 @@
 
 import { make, rem } from './elements.js';
 import { appliedEntries, lab } from './lab.js';
-import { Kind, Role } from './records.js';
+import { Kind } from './records.js';
 import { invocationOf, termAt } from './state.js';
 import { lastOf } from './why.js';
 import { nameOf, operationName } from './words.js';
@@ -19,15 +19,6 @@ const ROOM = { entry: 4.2, node: 6.5, indexes: 6 };
 
 /** That room holds a write of four letters. Each further letter needs some more rem. */
 const LETTERS = { free: 4, rem: 0.55 };
-
-/**
- * The leader with the highest term among the servers that run; 0 if there is none.
- * @param {State} state
- */
-export function highestLeader(state) {
-  const leaders = state.servers.filter((server) => server.role === Role.leader && server.state !== 'down');
-  return state.servers.indexOf(leaders.toSorted((one, other) => other.term - one.term)[0]) + 1;
-}
 
 /**
  * The table of the logs, with a row for each server.

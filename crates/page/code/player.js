@@ -8,10 +8,10 @@ import { button, labelled, make, styles } from './elements.js';
 import { flightsAt, sendingOf } from './flights.js';
 import { isHidden, lab } from './lab.js';
 import { Legend } from './legend.js';
-import { aboutLogs, highestLeader, logs } from './logs.js';
+import { aboutLogs, logs } from './logs.js';
 import { CLIENTS, Kind, Role } from './records.js';
 import { Stage, linkNote, needsNarrowStage } from './stage.js';
-import { countUpTo, isDetailed, progressOf, termAt } from './state.js';
+import { countUpTo, isDetailed, leaderAt, progressOf, termAt } from './state.js';
 import { Track } from './track.js';
 import { chainTo, effectsOf } from './why.js';
 import {
@@ -435,7 +435,7 @@ export class Player {
     const until = `--until ${Math.ceil(this.time / MILLISECOND) + 10}ms --page part.html`;
 
     const chosen = this.chosenNode;
-    const leader = state.servers[chosen - 1]?.role === Role.leader ? chosen : highestLeader(state);
+    const leader = state.servers[chosen - 1]?.role === Role.leader ? chosen : leaderAt(run, this.time);
     // The live page shows the indexes of a leader only while that is chosen.
     const showsProgress = leader && isThere && !lab && (!this.isLive || chosen === leader);
     const progress = showsProgress ? progressOf(run, leader, count) : new Map();

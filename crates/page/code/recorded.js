@@ -210,7 +210,7 @@ function totalsOf({ totals, lesson }) {
 function reignsOf(player) {
   const list = make('ol', 'reigns');
   list.setAttribute('aria-label', 'Who led, and why it changed');
-  const { reigns, outages } = player.head;
+  const { reigns, leaderless } = player.head;
 
   /** @type {(className: string, time: number, ...text: (string | Node)[]) => void} */
   const item = (className, time, ...text) => {
@@ -221,17 +221,16 @@ function reignsOf(player) {
 
   const most = 9;
   const digits = player.head.end < 5 * SECOND ? 3 : 1;
-  const gaps = outages.filter((outage) => outage.leader === null);
   const all = [
     ...reigns.map((reign) => ({ at: reign.from, reign, outage: null })),
-    ...gaps.map((outage) => ({ at: outage.from, reign: null, outage })),
+    ...leaderless.map((outage) => ({ at: outage.from, reign: null, outage })),
   ].sort((one, other) => one.at - other.at);
 
   for (const { reign, outage } of all.slice(0, most)) {
     const { from, to } = reign ?? outage;
     const length = ` for ${lasting(to - from)}`;
     if (reign) {
-      const since = ` from ${moment(from, digits)}`;
+      const since = `${reign.is_rival ? ' as a rival' : ''} from ${moment(from, digits)}`;
       item('led', from, make('b', '', `${nameOf(reign.leader)} led`), since + length);
     } else if (outage.why === null) item('gap', from, make('b', '', 'no leader'), length);
     else item('gap', from, make('b', '', outage.why), `: no leader${length}`);

@@ -12,6 +12,7 @@ import {
   countUpTo,
   isApplied,
   isDetailed,
+  reignsAt,
   removalOf,
 } from './state.js';
 import { ROLES, counted, nameOf, names, nodeWord, say } from './words.js';
@@ -244,11 +245,7 @@ export class Stage {
   showServer(server, node, time) {
     const parts = this.servers[node - 1];
     const isUp = server.state === 'up';
-    // The end of the run ends no reign.
-    const { reigns, end } = this.film.run.head;
-    const leads = reigns.some(
-      (reign) => reign.leader === node && reign.from <= time && (time < reign.to || reign.to === end),
-    );
+    const leads = reignsAt(this.film.run, time).some((reign) => reign.leader === node);
 
     // The label has all of the server's texts, so they need no change while it stays the same.
     const { look, name } = roleOf(server, leads);

@@ -11,6 +11,9 @@ const STRIDE = 4096;
 /** The search for the operation behind a record gives up after this many causes. */
 const MOST_CAUSES = 200;
 
+/** The kinds of record that change a process. */
+const PROCESS_KINDS = [Kind.booted, Kind.crashed, Kind.stopped, Kind.paused, Kind.resumed];
+
 /** What a blocked link does with its messages, as the column `holds` says it. */
 export const Block = { loses: 0, holds: 1 };
 
@@ -45,6 +48,39 @@ export function activeFaults(run, time) {
   return run.head.faults.filter(
     (fault) => !fault.is_moment && fault.from <= time && time < (fault.to ?? Infinity),
   );
+}
+
+/**
+ * The reigns that the report has at a moment. That of a rival comes last.
+ * @param {Run} run
+ * @param {number} time
+ */
+export function reignsAt({ head }, time) {
+  // The end of the run ends no reign.
+  return head.reigns.filter(({ from, to }) => from <= time && (time < to || to === head.duration));
+}
+
+/**
+ * The node that leads at a moment; 0 if none does.
+ * @param {Run} run
+ * @param {number} time
+ */
+export function leaderAt(run, time) {
+  return reignsAt(run, time)[0]?.leader ?? 0;
+}
+
+/**
+ * What becomes of a node's process in the rest of a record's instant; nothing if it stays as it is.
+ * @param {Run} run
+ * @param {number} node
+ * @param {number} at
+ */
+export function nextState(run, node, at) {
+  let state;
+  for (let next = at; run.time[next] === run.time[at]; next++)
+    if (run.node[next] === node && PROCESS_KINDS.includes(run.kind[next]))
+      state = run.head.facts[next + 1].state;
+  return state;
 }
 
 /**
@@ -212,6 +248,9 @@ function apply(run, state, at) {
 
   const server = state.servers[node - 1];
   if (!server) return;
+  if (PROCESS_KINDS.includes(kind) || kind === Kind.restored || kind === Kind.voters)
+    Object.assign(server, run.head.facts[at + 1]);
+
   switch (kind) {
     case Kind.became:
       changeRole(run, server, at);
@@ -256,7 +295,6 @@ function apply(run, state, at) {
       server.base = run.compacted.index[at];
       break;
     case Kind.restored:
-      Object.assign(server, run.head.facts[at + 1]);
       server.applied = run.restored.index[at];
       server.committed = Math.max(server.committed, run.restored.index[at]);
       server.durable = Math.min(Math.max(server.durable, run.restored.index[at]), server.last);
@@ -342,7 +380,7 @@ function changeLinks(run, links, at) {
 }
 
 /**
- * A server starts, stops, resumes, or learns of other members.
+ * What follows for a server when it starts, stops, freezes or resumes.
  * @param {Run} run
  * @param {Server} server
  * @param {number} at
@@ -350,36 +388,24 @@ function changeLinks(run, links, at) {
 function changeProcess(run, server, at) {
   switch (run.kind[at]) {
     case Kind.booted: {
-      Object.assign(server, { state: 'up', why: '', role: Role.follower, leader: 0, writes: [] });
+      Object.assign(server, { why: '', role: Role.follower, leader: 0, writes: [] });
       restartTimer(run, server, at);
 
       // The server has what its disk has kept, and knows only its snapshot to be committed.
       server.term = run.booted.term[at];
       server.vote = run.booted.vote[at];
-      Object.assign(server, run.head.facts[at + 1]);
       Object.assign(server, { durable: server.last, committed: server.base, applied: server.base });
       break;
     }
-    case Kind.voters:
-      Object.assign(server, run.head.facts[at + 1]);
-      break;
     case Kind.crashed:
-      Object.assign(server, { state: 'down', role: Role.follower, leader: 0, writes: [] });
+      Object.assign(server, { role: Role.follower, leader: 0, writes: [] });
       server.why = lab ? 'crashed' : 'no power';
       break;
     case Kind.stopped:
-      Object.assign(server, {
-        state: 'down',
-        why: run.head.texts[run.stopped.text[at]],
-        role: Role.follower,
-        leader: 0,
-      });
+      Object.assign(server, { why: run.head.texts[run.stopped.text[at]], role: Role.follower, leader: 0 });
       break;
     case Kind.paused:
-      Object.assign(server, { state: 'paused', why: 'frozen' });
-      break;
-    case Kind.resumed:
-      if (server.state === 'paused') Object.assign(server, { state: 'up', why: '' });
+      server.why = 'frozen';
       break;
   }
 }
@@ -450,6 +476,8 @@ export class StateHistory {
     this.kept = [];
     /** @type {Campaign[][]} */
     this.campaigns = Array.from({ length: run.head.nodes }, () => []);
+    /** For each server. @type {Standing[][]} */
+    this.standings = this.campaigns.map(() => []);
     const state = {
       servers: Array.from({ length: run.head.nodes }, (_, place) => newServer(place + 1, run.head.voters)),
       cut: new Map(),
@@ -467,6 +495,10 @@ export class StateHistory {
 
       for (const watch of watchers) watch(at, state);
       apply(run, state, at);
+
+      const server = state.servers[node - 1];
+      if (server && (run.kind[at] === Kind.became || PROCESS_KINDS.includes(run.kind[at])))
+        this.standings[node - 1].push({ at, state: server.state, role: server.role, term: server.term });
     }
     if (this.kept.length === 0) this.kept.push(state);
 

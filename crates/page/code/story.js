@@ -3,9 +3,9 @@
 // The storyteller sees each record in turn, and has a method for each kind that may get a caption. There,
 // `at` is the record's place in the columns, and `server` and `state` are as they were before the record.
 
-import { appendedBy, highestLeader } from './logs.js';
+import { appendedBy } from './logs.js';
 import { CLIENTS, Kind, Outcome, Role } from './records.js';
-import { blockedBy, invocationOf, isDetailed, termAt } from './state.js';
+import { blockedBy, invocationOf, isDetailed, leaderAt, nextState, reignsAt, termAt } from './state.js';
 import { lastOf } from './why.js';
 import {
   MICROSECOND,
@@ -45,6 +45,14 @@ function commitsMore(run, at) {
     if (run.kind[next] === Kind.committed && run.node[next] === run.node[at]) return true;
   }
   return false;
+}
+
+/**
+ * Whether the captions of a fault say that its nodes stop, and that they run again.
+ * @param {Fault} fault
+ */
+function stopsNodes({ action }) {
+  return action === 'crash' || action === 'pause';
 }
 
 export class Storyteller {
@@ -585,7 +593,12 @@ export class Storyteller {
     const isRequest = fault.is_moment && fault.nodes.length > 0 && !/rot|step/.test(fault.action);
     if (isRequest) return;
 
-    const leaders = fault.nodes.filter((node) => state.servers[node - 1]?.role === Role.leader);
+    // A node that is down can neither lose power nor freeze.
+    const isDown = (/** @type {number} */ node) => state.servers[node - 1]?.state === 'down';
+    if (stopsNodes(fault) && fault.nodes.every(isDown))
+      return this.add(at, 'fault', `Fault: ${faultName(fault)}`, 'It hits no node that is up.');
+
+    const leaders = this.leadersHitBy(fault);
     const led = leaders.length > 0 ? ` ${capital(names(leaders))} was the leader.` : '';
     const whom = names(fault.nodes);
     const verbEnding = fault.nodes.length === 1 ? 's' : '';
@@ -624,12 +637,21 @@ export class Storyteller {
   }
 
   /**
+   * The nodes of a fault that led when it began.
+   * @param {Fault} fault
+   */
+  leadersHitBy({ nodes, from }) {
+    const reigns = reignsAt(this.run, from - 1);
+    return nodes.filter((node) => reigns.some((reign) => reign.leader === node));
+  }
+
+  /**
    * What a crash means for the others.
    * @param {Fault} fault
    * @param {State} state
    */
   afterCrash(fault, state) {
-    const leader = highestLeader(state);
+    const leader = leaderAt(this.run, fault.from - 1);
     const left = state.servers.filter(
       (server, place) => server.isVoter && server.state !== 'down' && !fault.nodes.includes(place + 1),
     ).length;
@@ -639,7 +661,8 @@ export class Storyteller {
     if (2 * left <= voters) return `${count}: no majority. No new entry can get one, and no candidate.`;
     if (fault.nodes.includes(leader))
       return "The others can't see that. They only stop hearing from it, and wait until a timer runs out.";
-    return `${count}: still a majority.${leader ? ` ${nameOf(leader)} goes on as leader.` : ''}`;
+    const goesOn = leader > 0 && leader === leaderAt(this.run, fault.from);
+    return `${count}: still a majority.${goesOn ? ` ${nameOf(leader)} goes on as leader.` : ''}`;
   }
 
   /** @param {number} at */
@@ -648,21 +671,15 @@ export class Storyteller {
     if (!fault || fault.is_moment) return;
 
     // Another fault or a damaged disk may keep a node down.
-    const nodes = fault.action === 'crash' ? fault.nodes.filter((node) => this.boots(node, at)) : fault.nodes;
-    if (fault.action !== 'crash' || nodes.length > 0)
+    const nodes = fault.nodes.filter((node) => !stopsNodes(fault) || nextState(this.run, node, at) === 'up');
+    if (!stopsNodes(fault) || nodes.length > 0)
       this.add(at, 'fault', ...this.afterFault({ ...fault, nodes }, this.run.time[at]));
-  }
 
-  /**
-   * Whether a node starts at the time of a record, and after it.
-   * @param {number} node
-   * @param {number} at
-   */
-  boots(node, at) {
-    const { run } = this;
-    for (let next = at; run.time[next] === run.time[at]; next++)
-      if (run.kind[next] === Kind.booted && run.node[next] === node) return true;
-    return false;
+    const staying = fault.nodes.filter((node) => !nodes.includes(node));
+    if (fault.action === 'crash' && staying.length > 0) {
+      const title = `${capital(names(staying))} ${staying.length === 1 ? 'stays' : 'stay'} down`;
+      this.add(at, 'fault', title, 'The crash is over, but no process has started.');
+    }
   }
 
   /**

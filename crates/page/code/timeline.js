@@ -2,7 +2,7 @@
 
 import { ROLE_COLOURS, fit, style } from './elements.js';
 import { headUpTo } from './film.js';
-import { Kind, Outcome, Role } from './records.js';
+import { Kind, Outcome } from './records.js';
 import { retryRows } from './retries.js';
 import { countTimesUpTo } from './state.js';
 import {
@@ -12,10 +12,10 @@ import {
   lasting,
   moment,
   nameOf,
-  outageName,
   say,
+  troubleName,
   troubleNote,
-  wholeOutageName,
+  troubleReason,
 } from './words.js';
 
 /** The pixels left of the run, for the names of the rows, and those right of it. */
@@ -59,39 +59,6 @@ export function roundStep(span, most) {
 export function digitsForStep(step) {
   const roundingError = 1e-9;
   return Math.max(0, Math.ceil(9 - Math.log10(step) - roundingError));
-}
-
-/**
- * Updates what a lane shows of its server. Returns false if the record is about something else.
- * @param {Run} run
- * @param {number} at
- * @param {{role: number, term: number, isDown: boolean, isPaused: boolean}} server
- */
-function updateServer(run, at, server) {
-  switch (run.kind[at]) {
-    case Kind.became:
-      server.role = run.became.role[at];
-      server.term = run.became.term[at];
-      return true;
-    case Kind.booted:
-      server.role = Role.follower;
-      server.term = run.booted.term[at];
-      server.isDown = false;
-      server.isPaused = false;
-      return true;
-    case Kind.crashed:
-    case Kind.stopped:
-      server.isDown = true;
-      return true;
-    case Kind.paused:
-      server.isPaused = true;
-      return true;
-    case Kind.resumed:
-      server.isPaused = false;
-      return true;
-    default:
-      return false;
-  }
 }
 
 /**
@@ -154,35 +121,22 @@ export class Timeline {
 
   /** What each server was, from when to when. */
   collectLanes() {
-    const { run } = this.film;
-    /** @type {Stretch[][]} */
-    const lanes = Array.from({ length: run.head.nodes }, () => []);
-    const servers = lanes.map(() => ({ role: Role.follower, term: 0, isDown: false, isPaused: false }));
+    const { run, history } = this.film;
+    return history.standings.map((standings) => {
+      /** @type {Stretch[]} */
+      const lane = [];
+      for (const { at, state, role, term } of standings) {
+        const what = state === 'up' ? ROLE_COLOURS[role] : state;
+        const last = lane.at(-1);
+        if (last?.what === what && last.term === term) continue;
 
-    for (let at = 0; at < run.count; at++) {
-      const server = servers[run.node[at] - 1];
-      if (!server || !updateServer(run, at, server)) continue;
-
-      let what = ROLE_COLOURS[server.role];
-      if (server.isDown) what = 'down';
-      else if (server.isPaused) what = 'paused';
-
-      const lane = lanes[run.node[at] - 1];
-      const last = lane.at(-1);
-      if (last?.what === what && last.term === server.term) continue;
-
-      // A stretch lasts to the end of the run, unless the next one cuts it short.
-      if (last) last.to = run.time[at];
-      lane.push({
-        from: run.time[at],
-        to: run.head.end,
-        what,
-        height: server.isDown || server.isPaused ? 1 : ROLE_SHARES[server.role],
-        term: server.term,
-        record: at + 1,
-      });
-    }
-    return lanes;
+        // A stretch lasts to the end of the run, unless the next one cuts it short.
+        if (last) last.to = run.time[at];
+        const height = state === 'up' ? ROLE_SHARES[role] : 1;
+        lane.push({ from: run.time[at], to: run.head.end, what, height, term, record: at + 1 });
+      }
+      return lane;
+    });
   }
 
   /** When clients had answers, and when they had none. */
@@ -330,6 +284,11 @@ export class Timeline {
     return from > 0 || to < end;
   }
 
+  /** Whether clients have had an outage or a slow period up to the horizon. */
+  get hasOutages() {
+    return this.head.outages.length + this.head.slow_periods.length > 0;
+  }
+
   /** Whether a circuit breaker has opened up to the horizon. */
   get hasBreakers() {
     return this.film.breakers[0]?.from <= this.head.end;
@@ -357,7 +316,8 @@ export class Timeline {
     const faultRows = usedRows.length > 0 ? Math.max(...usedRows) + 1 : 0;
 
     const outages = HEIGHT.axis;
-    const faults = outages + HEIGHT.row;
+    const leaderless = outages + (this.hasOutages ? HEIGHT.row : 0);
+    const faults = leaderless + HEIGHT.row;
     const breakers = faults + faultRows * HEIGHT.row;
     const lanes = breakers + (this.hasBreakers ? HEIGHT.row : 0) + HEIGHT.gap;
     const answers = lanes + head.nodes * this.laneHeight() + HEIGHT.gap;
@@ -365,7 +325,10 @@ export class Timeline {
     const curve = counts + this.countedRows.length * HEIGHT.row;
     const periods = curve + (head.likelihood ? HEIGHT.curve : 0);
     const height = periods + (this.isExcerpt ? HEIGHT.row : 0);
-    return { tops: { outages, faults, breakers, lanes, answers, counts, curve, periods }, height };
+    return {
+      tops: { outages, leaderless, faults, breakers, lanes, answers, counts, curve, periods },
+      height,
+    };
   }
 
   draw() {
@@ -429,7 +392,8 @@ export class Timeline {
 
     context.fillStyle = style('faint');
     context.textAlign = 'right';
-    context.fillText('outages', right, tops.outages + HEIGHT.row / 2);
+    if (this.hasOutages) context.fillText('outages', right, tops.outages + HEIGHT.row / 2);
+    context.fillText('no leader', right, tops.leaderless + HEIGHT.row / 2);
     if (faults.length > 0) context.fillText('faults', right, tops.faults + HEIGHT.row / 2);
     if (this.hasBreakers) context.fillText('breakers', right, tops.breakers + HEIGHT.row / 2);
     if (clients > 0) {
@@ -518,55 +482,47 @@ export class Timeline {
   }
 
   /**
-   * Draws the row of outages, and labels each where there is room before the next.
+   * Draws the rows of outages and of the times without a leader. The latter also shade the lanes.
    * @param {CanvasRenderingContext2D} context
-   * @param {{outages: number, lanes: number}} tops
+   * @param {{outages: number, leaderless: number, lanes: number}} tops
    * @param {number} bottom
    */
   drawOutages(context, tops, bottom) {
-    const outages = this.head.outages.filter((outage) => this.isInView(outage.from, outage.to));
-    context.fillStyle = context.strokeStyle = style('vacant');
+    const [outages, leaderless] = [this.head.outages, this.head.leaderless].map((periods) =>
+      periods.filter(({ from, to }) => this.isInView(from, to)),
+    );
+    context.fillStyle = style('vacant');
     context.textAlign = 'left';
-    context.lineWidth = 1;
     this.drawSlowPeriods(context, tops);
+    this.drawTroubles(context, outages, tops.outages);
+    this.drawTroubles(context, leaderless, tops.leaderless);
 
-    /** The labels of outages that touch each other stand together, behind the last. @type {string[]} */
-    let labels = [];
-    outages.forEach((outage, place) => {
-      // A time without a leader is filled, and shades the lanes. The clients' outage is framed as a whole.
-      const { x, width } = this.barOf(outage.from, outage.to);
-      const isLeaderless = outage.leader === null;
-      if (isLeaderless) {
-        context.globalAlpha = 0.12;
-        context.fillRect(x, tops.lanes, width, bottom - tops.lanes);
-        context.globalAlpha = 1;
-        context.fillRect(x, tops.outages + 3, width, HEIGHT.row - 7);
-      }
-      const { whole } = outage;
-      const frame = whole ? this.barOf(...whole) : { x, width };
-      if (whole || !isLeaderless)
-        context.strokeRect(frame.x, tops.outages + 3.5, frame.width, HEIGHT.row - 8);
+    context.globalAlpha = 0.12;
+    for (const { x, width } of leaderless.map(({ from, to }) => this.barOf(from, to)))
+      context.fillRect(x, tops.lanes, width, bottom - tops.lanes);
+    context.globalAlpha = 1;
+  }
 
-      const title = outageName(outage);
-      const choose = () => troubleNote(outage);
-      this.targets.push({ x, y: tops.outages, width, height: HEIGHT.row, choose });
+  /**
+   * Draws a row of periods, and labels each where there is room before the next.
+   * @param {CanvasRenderingContext2D} context
+   * @param {Trouble[]} periods
+   * @param {number} y
+   */
+  drawTroubles(context, periods, y) {
+    periods.forEach((period, place) => {
+      const { x, width } = this.barOf(period.from, period.to);
+      context.fillRect(x, y + 3, width, HEIGHT.row - 7);
+      this.targets.push({ x, y, width, height: HEIGHT.row, choose: () => troubleNote(period) });
 
-      // Only the first label of a group names the reason.
-      labels.push(labels.length > 0 || outage.why === null ? title : `${outage.why}: ${title}`);
-      const next = outages[place + 1];
-      const right = Math.max(x + width, frame.x + frame.width);
-      const gap = (next ? this.x(next.from) : this.width) - right;
-      const touchesNext = gap < 4;
-      if (touchesNext) return;
+      const next = periods[place + 1];
+      const room = (next ? this.x(next.from) : this.width) - x - width - 10;
+      if (room <= 0) return;
 
-      const long = labels.join(', then ');
-      const short = labels.length > 1 ? `${labels[0]}, …` : title;
-      const choices = whole
-        ? [`${labels[0]}; ${wholeOutageName(whole)}`, wholeOutageName(whole)]
-        : [long, short];
-      const fitting = choices.find((label) => context.measureText(label).width < gap - 10);
-      context.fillText(fitting ?? '', right + 5, tops.outages + HEIGHT.row / 2);
-      labels = [];
+      const [name, reason] = [troubleName(period), troubleReason(period)];
+      const labels = reason ? [`${name}: ${reason}`, name] : [name];
+      const fitting = labels.find((label) => context.measureText(label).width < room);
+      context.fillText(fitting ?? '', x + width + 5, y + HEIGHT.row / 2);
     });
   }
 

@@ -22,7 +22,7 @@ interface Head {
   nodes: number;
   voters: number;
   learners: number;
-  /** The log and the voters of a node after each record that does not show them, by its number. */
+  /** The process, the log and the voters of a node after each record that does not show them, by its number. */
   facts: Record<number, Partial<Server>>;
   clients: number;
   /** For each node with an inbox: the number of messages that one lane of it holds. */
@@ -44,6 +44,7 @@ interface Head {
   split_terms: number[];
   lags: Lag[];
   outages: Outage[];
+  leaderless: Phase[];
   slow_periods: SlowPeriod[];
   faults: Fault[];
   broken: Broken[];
@@ -70,6 +71,7 @@ interface Reign {
   term: number;
   from: number;
   to: number;
+  is_rival: boolean;
 }
 interface Lag {
   node: number;
@@ -78,12 +80,18 @@ interface Lag {
   entries: number;
   snapshots: number;
 }
+/** A period in which clients got no service. */
 interface Outage {
   from: number;
   to: number;
+  served_reads: boolean;
+  phases: Phase[];
+}
+/** A period without a leader, or a phase of an outage under one. */
+interface Phase {
+  from: number;
+  to: number;
   leader: number | null;
-  /** The beginning and the end of the clients' outage that it is a phase of. */
-  whole: [number, number] | null;
   why: string | null;
   faults: string[];
 }
@@ -94,6 +102,7 @@ interface SlowPeriod {
   why: string;
   faults: string[];
 }
+type Trouble = Outage | Phase | SlowPeriod;
 interface Fault {
   name: string | null;
   /** Its place in the scenario; none if a storm brought it. */
@@ -183,6 +192,11 @@ interface State {
 /** A campaign: when the timer that began at `heard` ran out. */
 interface Campaign {
   heard: number;
+  at: number;
+}
+
+/** What a server is after a record that may change its role or its process. */
+interface Standing extends Pick<Server, 'state' | 'role' | 'term'> {
   at: number;
 }
 
@@ -339,6 +353,12 @@ interface Answer {
 interface Version {
   answer: Answer;
   film: Film;
+}
+
+/** A scenario that Undo leads back to, and the moment that was on show. */
+interface Past {
+  scenario: string;
+  time: number;
 }
 
 /** Something that the user can do to the cluster. */

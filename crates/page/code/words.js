@@ -421,30 +421,55 @@ export function faultName(fault) {
   return fault.between ? `${fault.noun} (${fault.between})` : fault.noun;
 }
 
-/** @param {Outage} outage */
-export function outageName({ leader, from, to }) {
-  return `${leader === null ? 'no leader' : 'nobody served'} for ${lasting(to - from)}`;
-}
+/** The note on an outage lists at most this many of its phases. */
+const MOST_PHASES = 6;
 
-/** @param {[number, number]} whole The beginning and the end of an outage of the clients. */
-export function wholeOutageName([from, to]) {
-  return `an outage of ${lasting(to - from)}`;
+/** @param {Trouble} period */
+export function troubleName(period) {
+  if ('failed' in period) return `${counted(period.failed, 'operation')} failed`;
+  const length = lasting(period.to - period.from);
+  if ('phases' in period) return `outage of ${length}`;
+  return `${period.leader === null ? 'no leader' : `${nameOf(period.leader)} served nobody`} for ${length}`;
 }
 
 /**
- * What a click on an outage or a slow period tells.
- * @param {Outage | SlowPeriod} period
+ * The reason of a period, or of the longest phase of an outage; empty if it is not known.
+ * @param {Trouble} period
+ */
+export function troubleReason(period) {
+  const parts = 'phases' in period ? period.phases : [period];
+  return parts.toSorted((one, other) => other.to - other.from - (one.to - one.from))[0]?.why ?? '';
+}
+
+/**
+ * The reason and the blamed faults as the end of a sentence.
+ * @param {Phase | SlowPeriod} period
+ */
+function blameOf({ why, faults }) {
+  const blamed =
+    faults.length === 0 ? '' : ` (${faults.length === 1 ? 'fault' : 'faults'}: ${faults.join(', ')})`;
+  return why === null ? '.' : `: ${why}${blamed}.`;
+}
+
+/**
+ * What a click on an outage, a time without a leader or a slow period tells.
+ * @param {Trouble} period
  * @returns {Note}
  */
 export function troubleNote(period) {
-  const { from, to, why, faults } = period;
-  const title =
-    'failed' in period ? `${counted(period.failed, 'operation')} failed` : capital(outageName(period));
-  const blamed =
-    faults.length === 0 ? '' : ` (${faults.length === 1 ? 'fault' : 'faults'}: ${faults.join(', ')})`;
-  const reason = why === null ? '' : `: ${why}${blamed}`;
-  const whole = 'whole' in period && period.whole ? ` Clients had ${wholeOutageName(period.whole)}.` : '';
-  return { title, text: `From ${moment(from)} to ${moment(to)}${reason}.${whole}`, record: 0 };
+  const title = capital(troubleName(period));
+  const when = `From ${moment(period.from)} to ${moment(period.to)}`;
+  if (!('phases' in period)) return { title, text: when + blameOf(period), record: 0 };
+
+  const { phases, served_reads } = period;
+  const sentences = [
+    `${when} ${served_reads ? 'writes were not served, but some reads were' : 'clients had no service'}.`,
+    ...phases
+      .slice(0, MOST_PHASES)
+      .map((phase) => `From ${moment(phase.from)} on, ${troubleName(phase)}${blameOf(phase)}`),
+  ];
+  if (phases.length > MOST_PHASES) sentences.push(`It has ${counted(phases.length, 'phase')} in all.`);
+  return { title, text: sentences.join(' '), record: 0 };
 }
 
 /**

@@ -4,8 +4,10 @@
 //!
 //! **The page has all records of the run**, packed, and its browser works out the rest: the state at a
 //! moment, the chain of causes, the captions. So it needs no network, and what it shows is what happened.
-//! What only a whole run tells, such as why nobody led, comes from the report. Of a very long run the page
-//! has an excerpt.
+//! Of a very long run the page has an excerpt.
+//!
+//! **The page judges nothing.** Outages, leaders and their reasons come from the report, and whether a node
+//! is down from the core's view, so the page says what the terminal says.
 //!
 //! **The live page** has no run of its own. It sends a scenario and an edit to an [`Engine`], and shows the
 //! run that comes back.

@@ -1,4 +1,4 @@
-//! What the view knows of a node after a start, a snapshot or a change of members.
+//! What the view knows of a node after a change of its process, a snapshot or a change of members.
 //!
 //! The page follows plain appends and truncations by itself. But the record of a start does not say which
 //! writes the crash has undone, nor which members are left; that of a snapshot does not say what is left of
@@ -18,6 +18,8 @@ use std::collections::BTreeMap;
 pub(super) struct Facts<'a> {
     #[serde(flatten)]
     log: Option<&'a Log>,
+    /// `up`, `paused` or `down`.
+    state: &'static str,
     voters: u32,
     is_voter: bool,
 }
@@ -49,7 +51,9 @@ impl NodeFacts {
             Body::Booted { .. } | Body::Restored { .. } => {
                 self.records.push((node, *record, self.log_after(node, record.body)));
             }
-            Body::Membership { .. } => self.records.push((node, *record, None)),
+            Body::Membership { .. } | Body::Crashed | Body::Stopped { .. } | Body::Paused | Body::Resumed => {
+                self.records.push((node, *record, None));
+            }
             _ => {}
         }
     }
@@ -75,8 +79,17 @@ impl NodeFacts {
 
             if let Some(number) = extent.number(record.id) {
                 let voters = process.members.voters;
-                let known =
-                    Facts { log: log.as_ref(), voters: voters.len(), is_voter: voters.contains(*node) };
+                let state = match (process.is_up, process.is_paused) {
+                    (false, _) => "down",
+                    (true, true) => "paused",
+                    (true, false) => "up",
+                };
+                let known = Facts {
+                    log: log.as_ref(),
+                    state,
+                    voters: voters.len(),
+                    is_voter: voters.contains(*node),
+                };
                 facts.insert(number.0.get(), known);
             }
         }

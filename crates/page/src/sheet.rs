@@ -16,7 +16,7 @@ use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::{self, Likelihood, Run};
-use squall_judges::report::{Judgement, Lag, Report, RunVerdict, SlowPeriod, with_other};
+use squall_judges::report::{Judgement, Lag, Leadership, Outage, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
 /// A run as the page takes it.
@@ -87,7 +87,7 @@ struct Head<'a> {
     nodes: u32,
     voters: u32,
     learners: u32,
-    /// The log and the voters of a node after each record that does not show them, by its number.
+    /// The process, the log and the voters of a node after each record that does not show them, by its number.
     facts: BTreeMap<u64, Facts<'a>>,
     clients: u32,
     /// For each node with an inbox: the number of messages that one lane of it holds.
@@ -106,7 +106,8 @@ struct Head<'a> {
     /// The terms whose vote was split.
     split_terms: Vec<u64>,
     lags: &'a [Lag],
-    outages: Vec<Span<'a>>,
+    outages: Vec<ClientOutage<'a>>,
+    leaderless: Vec<Phase<'a>>,
     slow_periods: Vec<Slow<'a>>,
     faults: Vec<Fault<'a>>,
     broken: Vec<Broken>,
@@ -119,9 +120,9 @@ struct Head<'a> {
     lab: Option<Solution>,
 }
 
-impl Head<'_> {
+impl<'a> Head<'a> {
     /// Gives the servers the names of the lab, and takes out what Squall can't know of a solution.
-    fn adapt_to_lab(&mut self, report: &Report, opens_at: Option<u64>) {
+    fn adapt_to_lab(&mut self, report: &'a Report, opens_at: Option<u64>) {
         self.lab = Some(Solution { shows_log: !report.hidden.log, opens_at });
         for fault in &mut self.faults {
             fault.between = in_lab_terms(&fault.between);
@@ -147,12 +148,9 @@ impl Head<'_> {
         self.missed.clear();
 
         // Blame rests on the timers of the plan, and service on those of Squall's clients.
-        self.outages.retain(|outage| outage.leader.is_none());
-        for outage in &mut self.outages {
-            outage.whole = None;
-            outage.why = None;
-            outage.faults.clear();
-        }
+        self.outages.clear();
+        let unexplained = |outage| Phase { why: None, faults: Vec::new(), ..phase(outage) };
+        self.leaderless = elections(report).map(unexplained).collect();
         self.slow_periods.clear();
         self.lags = &[];
         self.totals = Totals::default();
@@ -168,16 +166,25 @@ struct Reign {
     term: u64,
     from: u64,
     to: u64,
+    /// Whether it led beside the leader of the highest term.
+    is_rival: bool,
+}
+
+/// A period in which clients got no service.
+#[derive(Serialize)]
+struct ClientOutage<'a> {
+    from: u64,
+    to: u64,
+    served_reads: bool,
+    phases: Vec<Phase<'a>>,
 }
 
 /// A period without a leader, or a phase of an outage under one.
 #[derive(Serialize)]
-struct Span<'a> {
+struct Phase<'a> {
     from: u64,
     to: u64,
     leader: Option<u32>,
-    /// The beginning and the end of the clients' outage that it is a phase of.
-    whole: Option<(u64, u64)>,
     why: Option<&'a str>,
     /// The names of the blamed faults.
     faults: Vec<&'a str>,
@@ -288,6 +295,7 @@ impl Sheet {
             split_terms: report.election_record.split_terms.iter().map(|term| term.0).collect(),
             lags: &report.lags,
             outages: outages(report),
+            leaderless: leaderless(report),
             slow_periods: report.slow_periods.iter().map(slow_period).collect(),
             faults: faults(report),
             broken: report.checks.iter().filter_map(broken).collect(),
@@ -326,40 +334,54 @@ fn proofs(plan: &Plan, report: &Report) -> Vec<Proof> {
 }
 
 fn reigns(report: &Report) -> Vec<Reign> {
-    let all = report.leaderships.iter().chain(&report.rivals);
-    all.map(|it| Reign { leader: it.leader.0, term: it.term.0, from: it.from.nanos(), to: it.to.nanos() })
-        .collect()
+    let reign = |&Leadership { leader, term, from, to }, is_rival| Reign {
+        leader: leader.0,
+        term: term.0,
+        from: from.nanos(),
+        to: to.nanos(),
+        is_rival,
+    };
+    let rivals = report.rivals.iter().map(|rival| reign(rival, true));
+    report.leaderships.iter().map(|leadership| reign(leadership, false)).chain(rivals).collect()
 }
 
-/// The report follows one leader of a split brain. The page shows both, so it leaves out of a time without a
-/// leader when the other led.
-fn outages(report: &Report) -> Vec<Span<'_>> {
-    let mut rivals: Vec<_> = report.rivals.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
-    rivals.sort_shared();
-    let mut spans = Vec::new();
-    for outage in &report.outages {
-        let (mut from, end) = (outage.from.nanos(), (outage.from + outage.length).nanos());
-        let leader = outage.leader.map(|leader| leader.0);
-        for (led_from, led_to) in rivals.iter().copied().filter(|_| leader.is_none()).chain([(end, end)]) {
-            let to = led_from.min(end);
-            if from < to {
-                let next = report.client_outages.partition_point(|whole| whole.to.nanos() <= from);
-                let whole =
-                    report.client_outages.get(next).map(|whole| (whole.from.nanos(), whole.to.nanos()));
-                let whole = whole.filter(|(begins, _)| *begins < to);
-                spans.push(Span {
-                    from,
-                    to,
-                    leader,
-                    whole,
-                    why: Some(&outage.why),
-                    faults: outage.blame.fault_names(),
-                });
-            }
-            from = from.max(led_to);
-        }
+fn outages(report: &Report) -> Vec<ClientOutage<'_>> {
+    let all = report.client_outages.iter().map(|outage| ClientOutage {
+        from: outage.from.nanos(),
+        to: outage.to.nanos(),
+        served_reads: outage.served_reads,
+        phases: report.phases_of(outage).iter().map(phase).collect(),
+    });
+    all.collect()
+}
+
+/// The periods without a leader that a quorum followed, in order of time.
+fn leaderless(report: &Report) -> Vec<Phase<'_>> {
+    let unfollowed = report.unfollowed_periods().into_iter().map(|period| Phase {
+        from: period.from.nanos(),
+        to: period.to.nanos(),
+        leader: None,
+        why: Some("no quorum followed the leader"),
+        faults: Vec::new(),
+    });
+    let mut all: Vec<_> = elections(report).map(phase).chain(unfollowed).collect();
+    all.sort_shared_by_key(|period| period.from);
+    all
+}
+
+/// The phases without an effective leader.
+fn elections(report: &Report) -> impl Iterator<Item = &Outage> {
+    report.outages.iter().filter(|phase| phase.leader.is_none())
+}
+
+fn phase(outage: &Outage) -> Phase<'_> {
+    Phase {
+        from: outage.from.nanos(),
+        to: outage.end().nanos(),
+        leader: outage.leader.map(|leader| leader.0),
+        why: Some(&outage.why),
+        faults: outage.blame.fault_names(),
     }
-    spans
 }
 
 fn slow_period(period: &SlowPeriod) -> Slow<'_> {

@@ -1,7 +1,7 @@
 // The panel with the failures that Squall is about, each beside its cure.
 
 import { button, make } from '../elements.js';
-import { highestLeader } from '../logs.js';
+import { leaderAt } from '../state.js';
 import { capital } from '../words.js';
 import { keyed } from './keys.js';
 import { RETRY_LESSON } from './lessons.js';
@@ -58,18 +58,31 @@ const RETRY_STORM = {
 export function failuresPanel(session) {
   const { version, player } = session.current;
   const offers = new Offers(version, player.time);
-  const leader = highestLeader(offers.state) || 1;
-  const followers = offers.nodes.filter((node) => node !== leader).reverse();
-  const ofNodes = [...followers, leader].flatMap((node) => offers.forNode(node));
-  // A new failure hits a link of the leader. One that goes on may have begun under another leader.
-  const ofLinks = [leader, ...followers].flatMap((from) =>
-    followers.filter((to) => to !== from).flatMap((to) => offers.forLink(from, to)),
-  );
+  const { nodes, state } = offers;
+
+  // A failure does harm only at a node that takes part. Without a leader, one of these stands in for it.
+  const running = nodes.filter((node) => {
+    const server = state.servers[node - 1];
+    return server.state === 'up' && server.isVoter && !offers.isIsolated(node);
+  });
+  const leader = leaderAt(offers.run, player.time) || running[0];
+  const followers = running.filter((node) => node !== leader).reverse();
+
+  // A new failure hits a follower, or its link from the leader. One that goes on may be anywhere.
+  const targets = leader ? [...followers, leader] : [];
+  const ofNodes = {
+    make: targets.flatMap((node) => offers.forNode(node)),
+    mend: nodes.flatMap((node) => offers.forNode(node)),
+  };
+  const ofLinks = {
+    make: followers.flatMap((node) => offers.forLink(leader, node)),
+    mend: nodes.flatMap((node) => nodes.slice(node).flatMap((other) => offers.forLink(node, other))),
+  };
 
   const rows = FAILURES.map((failure) => {
-    const named = (/** @type {string} */ name) =>
-      (failure.isOfLink ? ofLinks : ofNodes).find((offer) => offer.name === name);
-    const action = named(failure.mend) ?? named(failure.make);
+    const { make, mend } = failure.isOfLink ? ofLinks : ofNodes;
+    const action =
+      mend.find(({ name }) => name === failure.mend) ?? make.find(({ name }) => name === failure.make);
     return failureRow(session, offers, failure, offerButtons(session, [action]));
   });
 
@@ -79,7 +92,7 @@ export function failuresPanel(session) {
     'aside',
     `A breaker acts on writes. Switches other than pre-vote redo the run${flood}.`,
   );
-  const write = offerButtons(session, [offers.find(['put', leader])]);
+  const write = offerButtons(session, leader ? [offers.find(['put', leader])] : []);
   return panelOf(
     'failures',
     make('ul', '', ...rows, ...retryStormRow(session, offers, leader)),
@@ -91,12 +104,12 @@ export function failuresPanel(session) {
  * A retry storm needs clients that retry. Without them the row offers a cluster that has some.
  * @param {Session} session
  * @param {Offers} offers
- * @param {number} leader
+ * @param {number | undefined} leader
  */
 function retryStormRow(session, offers, leader) {
   const { has_retries, lessons } = offers.answer;
   if (has_retries) {
-    const flood = offers.find(['end_flood', leader]) ?? offers.find(['flood', leader]);
+    const flood = leader ? (offers.find(['end_flood', leader]) ?? offers.find(['flood', leader])) : undefined;
     return [failureRow(session, offers, RETRY_STORM, offerButtons(session, [flood]))];
   }
   if (lessons.length === 0) return [];

@@ -73,9 +73,6 @@ export class Offers {
 
     const others = this.nodes.filter((other) => other !== node);
     const cuts = others.flatMap((other) => faultsOfLink(run, state, node, other));
-    const isIsolated = others.every(
-      (other) => blockedBy(state, node, other) && blockedBy(state, other, node),
-    );
     const isUp = server.state === 'up';
     const mayLead = isUp && server.role !== Role.leader && server.isVoter;
     const wasRemoved = removalOf(run, node, time) !== undefined;
@@ -86,7 +83,7 @@ export class Offers {
         (server.state !== 'down' && offer('crash', 'C', `Crash ${who}`)),
       ending('resume', 'Z', `Wake ${who}`, active(/^(pause|suspend)$/)) ??
         (isUp && offer('pause', 'Z', `Freeze ${who}`)),
-      isIsolated
+      this.isIsolated(node)
         ? ending('reconnect', 'I', `Reconnect ${who}`, cuts)
         : offer('isolate', 'I', `Isolate ${who}`),
       offer('put', 'S', `${this.nextWrite()} at ${who}`),
@@ -101,6 +98,16 @@ export class Offers {
       server.isVoter && offer('remove', 'X', `Remove ${who}`),
     ]);
     return all.map((possible) => ({ ...possible, node }));
+  }
+
+  /**
+   * Whether all links between a node and the others are blocked.
+   * @param {number} node
+   */
+  isIsolated(node) {
+    return this.nodes.every(
+      (other) => other === node || (blockedBy(this.state, node, other) && blockedBy(this.state, other, node)),
+    );
   }
 
   /** A put writes the number of its operation. Under load that changes too quickly for a button. */

@@ -3,8 +3,8 @@
 import { button, make, setText } from '../elements.js';
 import { headUpTo } from '../film.js';
 import { lab } from '../lab.js';
-import { highestLeader } from '../logs.js';
 import { linkNote } from '../stage.js';
+import { leaderAt } from '../state.js';
 import { faultName, moment, nameOf, nodeWord } from '../words.js';
 import { keyed } from './keys.js';
 import { actionsOfLesson } from './lessons.js';
@@ -55,7 +55,7 @@ export function toggle(text, isOn, press) {
 export function welcomePanel(session) {
   const { version, player } = session.current;
   const offers = new Offers(version, player.time);
-  const leader = highestLeader(offers.state);
+  const leader = leaderAt(offers.run, player.time);
   const click = `Click a ${nodeWord()}, a link or a message to make something happen to it.`;
   const quick = leader ? [offers.find(['put', leader]), offers.find(['crash', leader])] : [];
   const panel = panelOf(

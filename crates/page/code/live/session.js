@@ -9,7 +9,7 @@ import { putOnShow } from '../start.js';
 import { momentInAddress } from '../words.js';
 import { ask, fromLink, justAfter, toLink } from './engine.js';
 import { Guide, progressIn } from './guide.js';
-import { keep, recall } from './memory.js';
+import { keep, keepHistory, recall, recallHistory } from './memory.js';
 import { LiveScreen } from './screen.js';
 
 /** The parts of an address that say which run is on show. */
@@ -31,13 +31,8 @@ export class Session {
     this.guide = null;
     /** The address of the run on show, without the moment. */
     this.address = new URLSearchParams();
-    /**
-     * The scenario before each edit, with the moment on show then.
-     * @type {{scenario: string, time: number}[]}
-     */
+    /** What was on show before each edit or new start. @type {Past[]} */
     this.earlier = [];
-    /** The same for the free play that was left last, followed by its own scenario. */
-    this.leftBehind = [...this.earlier];
     /** Whether the cluster runs on after an action in free play. */
     this.runsOn = true;
 
@@ -135,13 +130,11 @@ export class Session {
     const version =
       guide?.version ?? (await ask({ lesson, scenario: letters ? await fromLink(letters) : undefined }));
 
-    // Undo leads from one free play back to the one before, also if lessons came between them.
-    if (this.#current && !this.lesson) {
-      const { version, player } = this.#current;
-      this.leftBehind = [...this.earlier, { scenario: version.answer.scenario, time: player.time }];
-    }
-    const isResumed = this.leftBehind.at(-1)?.scenario === version.answer.scenario;
-    this.earlier = lesson ? [] : this.leftBehind.slice(0, isResumed ? -1 : undefined);
+    // Undo leads from one free play back to the one before, also if lessons or a reload came between them.
+    this.keepWork();
+    const history = lesson ? [] : recallHistory();
+    const isResumed = history.at(-1)?.scenario === version.answer.scenario;
+    this.earlier = isResumed ? history.slice(0, -1) : history;
 
     this.lesson = lesson;
     this.guide = guide;
@@ -231,6 +224,7 @@ export class Session {
     const address = await this.addressOf(version, this.lesson);
     const old = this.current.player;
     this.adopt(version, address).succeed(old, time);
+    this.keepWork();
   }
 
   /**
@@ -270,8 +264,13 @@ export class Session {
     address.delete('event');
 
     // A finished lesson has no work left, and begins anew when it is chosen again.
-    if (this.lesson) keep(`lesson ${this.lesson}`, this.isFinished ? '' : String(address));
-    else keep('free play', `${location.pathname}#${address}`);
+    if (this.lesson) return keep(`lesson ${this.lesson}`, this.isFinished ? '' : String(address));
+
+    keep('free play', `${location.pathname}#${address}`);
+    keepHistory([
+      ...this.earlier,
+      { scenario: this.current.version.answer.scenario, time: this.player.time },
+    ]);
   }
 
   /** Goes back to free play. What another server left in the browser began with another scenario. */

@@ -91,7 +91,7 @@ struct Answer {
 impl Default for Engine {
     /// An engine whose page opens with five idle servers.
     fn default() -> Self {
-        Self { first: FREE_PLAY.to_owned(), implementation: None, objection: |_| None, is_for_lab: false }
+        Self { first: without_checksums(), implementation: None, objection: |_| None, is_for_lab: false }
     }
 }
 
@@ -125,7 +125,12 @@ impl Engine {
     fn beginning_with(self, plan: Option<&Plan>) -> Result<Self, String> {
         let guest =
             plan.map(|it| it.cluster.implementation).filter(|it| matches!(it, Implementation::Guest(_)));
-        let first = plan.map_or_else(|| FREE_PLAY.to_owned(), without_module);
+        let first = match plan {
+            Some(plan) => without_module(plan),
+            // Other software may not survive a corrupted message.
+            None if self.implementation.and_then(Implementation::other).is_some() => FREE_PLAY.to_owned(),
+            None => self.first,
+        };
         let engine = Self { first, implementation: self.implementation.or(guest), ..self };
         engine.run(Question { scenario: None, lesson: None, edit: None })?;
         Ok(engine)
@@ -233,6 +238,11 @@ impl Engine {
             solved: examiner.solved(&report).map(|time| time.nanos()),
         })
     }
+}
+
+/// The five idle servers with no remedy switched on, so that each failure first shows its harm.
+fn without_checksums() -> String {
+    FREE_PLAY.replace("voters: 5", "voters: 5, integrity: Unchecked")
 }
 
 /// The sentences of the reference about planted bugs, by their names.
