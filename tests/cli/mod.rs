@@ -47,6 +47,7 @@ mod proposals;
 mod released;
 mod remedies;
 mod review;
+mod same_facts;
 mod score;
 mod screens;
 mod shards;
