@@ -67,6 +67,48 @@ test('the top says what fails, for how long, and what to change', async () => {
   assert.match((await texts(page, '#plan ins')).join(), /check_quorum/);
 });
 
+/** Checks that the figures of a table's page agree with each other. */
+async function checkFigures(file) {
+  const page = await open(file);
+  const counts = (text) => (/(\d+) of (\d+)/.exec(text) ?? [0, 0, 0]).slice(1).map(Number);
+  const tallies = (await texts(page, '.family h2')).map(counts);
+  assert.deepEqual(
+    [0, 1].map((place) => tallies.reduce((sum, tally) => sum + tally[place], 0)),
+    counts((await texts(page, 'h1'))[0]),
+  );
+
+  // Each card has a sentence and a lane of outages for the cluster, and again for the plan.
+  const cards = await page.$$eval('.card', (all) =>
+    all.map((card) => ({
+      name: card.querySelector('h3').textContent,
+      sentences: [...card.querySelectorAll('.result, dd:has(.badge)')].map((it) => it.textContent),
+      lanes: [...card.querySelectorAll('.wide text.end')]
+        .filter((name) => name.textContent === 'outage')
+        .map((name) => [...name.parentNode.querySelectorAll('.cause')][0].textContent),
+    })),
+  );
+  const milliseconds = (text) => {
+    const [, number = 0, unit] = /([\d.]+)(m?s)/.exec(text) ?? [];
+    return number * (unit === 's' ? 1000 : 1);
+  };
+  // A table's runs end early. Whether a slow answer is an outage depends on the latency of the whole run.
+  for (const { name, sentences, lanes } of cards.filter((card) => card.name !== 'all-slow-disks')) {
+    for (const [side, lane] of lanes.entries())
+      assert.ok(milliseconds(lane) <= milliseconds(sentences[side]), `${name}: ${sentences[side]}; ${lane}`);
+  }
+  assert.ok(cards.some(({ lanes }) => lanes.length === 2 && milliseconds(lanes[1]) > 0));
+  assert.match(cards.find(({ name }) => name === 'power-cut').sentences[0], /only safety and recovery count/);
+  return cards;
+}
+
+test('the figures of the headline, the cards and the charts agree', () => checkFigures(table));
+
+nightly('a row that the plan leaves alone shows no gain by having fewer runs', async () => {
+  spawnSync(process.env.SQUALL, ['fuzz', 'shop.ron', '--out', 'whole'], { cwd: folder });
+  const cards = await checkFigures(join(folder, 'whole/shop/table.html'));
+  assert.match(cards.find(({ name }) => name === 'leader-crash').sentences[1], /no change in \d+ runs/);
+});
+
 nightly('rows are grouped, and the failing ones come first', async () => {
   const page = await open(table);
   assert.match(

@@ -112,7 +112,7 @@ impl TableReport<'_> {
             title,
             testbed: self.testbed,
             rows: &self.rows,
-            planned: self.planning.plan.as_ref().map(|plan| (&plan.testbed, &plan.rows[..])),
+            planned: self.planning.plan.as_ref(),
             opening: blocks(NO_KINDS, |page| {
                 self.verdict(page);
                 self.changes(page, usize::MAX);

@@ -75,7 +75,8 @@ fn draw(frame: Frame, runs: &[(&str, &Service)], with_latency: bool) -> Drawing 
 }
 
 impl Service {
-    pub(crate) fn of_run(report: &Report) -> Self {
+    /// The service of a run, with its outages and its periods without a leader from `start` on.
+    pub(crate) fn of_run(report: &Report, start: Time) -> Self {
         let end = Time::ZERO + report.simulated;
         let period = |(from, to): (Time, Time)| (from.nanos(), to.nanos());
         let faults: Vec<Period> =
@@ -85,6 +86,7 @@ impl Service {
         let groups = report.groups.iter().filter(|group| group.client.is_none() && group.figures.outages > 0);
         let of_groups = groups.filter_map(|group| group.longest).map(|window| (window.from, window.to));
         let of_all = report.client_outages.iter().map(|outage| (outage.from, outage.to));
+        let since_start = |(from, to): (Time, Time)| (to > start).then(|| period((from.max(start), to)));
         let leaderless =
             report.elections.iter().map(|election| (election.from, election.from + election.vacant));
 
@@ -93,8 +95,8 @@ impl Service {
             end_ns: end.nanos(),
             faults,
             has_groups: report.groups.iter().any(|group| group.name.is_some()),
-            outages: of_all.chain(of_groups).map(period).collect(),
-            leaderless: leaderless.map(period).collect(),
+            outages: of_all.chain(of_groups).filter_map(since_start).collect(),
+            leaderless: leaderless.filter_map(since_start).collect(),
         }
     }
 
@@ -109,10 +111,6 @@ impl Service {
 
     /// A bar for each period, and the length of the longest.
     fn lane(&self, axis: Axis, (name, class): (&str, &str), periods: &[Period], if_empty: &str) -> Drawing {
-        // The cold start is no effect of a fault.
-        let first_fault = self.faults.first().map_or(0, |(from, _)| *from);
-        let periods: Vec<Period> = periods.iter().copied().filter(|(_, to)| *to >= first_fault).collect();
-
         let label = periods.iter().map(|(from, to)| to - from).max().map_or(if_empty.into(), short_ns);
         let is_single = periods.iter().all(|(from, _)| *from <= periods[0].1);
         let label = if is_single { label } else { format!("up to {label}") };

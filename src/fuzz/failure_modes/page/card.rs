@@ -1,7 +1,7 @@
 //! All that the page shows of one row. Only weaknesses and the worst row are unfolded from the start.
 
 use super::Content;
-use super::figures::{Badge, availability, how_often, sentence};
+use super::figures::{Badge, availability, how_often, leniency, sentence};
 use super::worst_runs::WorstRun;
 use crate::render::html::{code, outage_chart};
 use maud::{Markup, html};
@@ -26,7 +26,10 @@ impl Card<'_> {
                 summary {
                     h3 { (row.id) }
                     span.sentence { (sentence(row)) }
-                    span.result { (content.result(row)) }
+                    span.result {
+                        (content.result(row))
+                        @if let Some(why) = leniency(row) { br; small { (why) } }
+                    }
                 }
                 // A browser unfolds a card when a link leads inside it.
                 div.inside id=(row.id) {
@@ -46,7 +49,6 @@ impl Card<'_> {
         html! {
             dl {
                 @if let Some(size) = &row.size { dt { "Fault" } dd { (size) } }
-                @if row.id.rules_out_service() { dt { "Judged on" } dd { "Safety and recovery only." } }
                 dt { "How long" } dd { (content.how_long(row)) }
                 dt { "How often" } dd { (how_often(row)) "." }
                 dt { "Availability" } dd { (availability(row)) }
@@ -66,15 +68,7 @@ impl Card<'_> {
     fn chart(&self, run: &WorstRun) -> Markup {
         let Self { content, row, .. } = *self;
         let mut sides = vec![("The worst run", &run.before)];
-        let has_longer_faults = content
-            .planned
-            .is_some_and(|(planned, _)| planned.schedule.long() > content.testbed.schedule.long());
-        let with_plan = if has_longer_faults {
-            "With the plan, and a longer fault"
-        } else {
-            "The same run with the plan"
-        };
-        sides.extend(run.after.as_ref().map(|after| (with_plan, after)));
+        sides.extend(run.after.as_ref().map(|(title, after)| (*title, after)));
 
         // A slow cluster may still serve all its load.
         let with_latency = run.misses_latency || row.impact.course == Course::Degraded;

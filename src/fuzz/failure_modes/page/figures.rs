@@ -76,11 +76,15 @@ impl Content<'_> {
 
     /// The result of the same row with the plan; none without a plan.
     pub(super) fn with_plan(&self, row: &Row) -> Option<Markup> {
-        let (testbed, rows) = self.planned?;
+        let plan = self.planned?;
         let is_gone =
-            row.id.is_about_layout() && testbed.weaknesses_of_layout().all(|(name, _)| name != row.id);
-        Some(match rows.iter().find(|planned| planned.id == row.id) {
-            Some(planned) => self.result(planned),
+            row.id.is_about_layout() && plan.testbed.weaknesses_of_layout().all(|(name, _)| name != row.id);
+        Some(match plan.row(row.id) {
+            // The worst of so few runs would look like a gain.
+            Some(planned) if plan.unchanged.contains(&row.id) => {
+                html! { (Badge::of_row(row).render()) " no change in " (counted(planned.runs, "run")) }
+            }
+            Some(planned) => html! { (self.result(planned)) " in " (counted(planned.runs, "run")) },
             None if is_gone => html! { (Badge::Passes.render()) " no longer a single point of failure" },
             None => html! { "not tested" },
         })
@@ -131,6 +135,16 @@ impl Content<'_> {
 
     const fn what_is_lost(&self) -> &'static str {
         if self.testbed.plan.clients.is_some() { "service" } else { "leader" }
+    }
+}
+
+/// Why a row may pass with a longer outage than the goal allows; none if the goal applies in full.
+pub(super) fn leniency(row: &Row) -> Option<&'static str> {
+    if row.id.rules_out_service() {
+        Some("No Raft could serve all clients, so only safety and recovery count.")
+    } else {
+        (!row.id.is_judged_during_fault())
+            .then_some("Any cluster slows down, so the goal is relaxed meanwhile.")
     }
 }
 

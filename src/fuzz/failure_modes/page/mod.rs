@@ -14,6 +14,7 @@ mod worst_runs;
 pub(crate) use run_links::RunLinks;
 pub(crate) use worst_runs::WorstRuns;
 
+use super::plan::RemedyPlan;
 use crate::render::html::{blocks, styled_page};
 use crate::render::page::Block;
 use card::Card;
@@ -29,8 +30,8 @@ pub(crate) struct Content<'a> {
     pub(crate) testbed: &'a Testbed,
     /// The worst first.
     pub(crate) rows: &'a [Row],
-    /// The scenario with the plan applied, and its own table. It may have other voters, sites and rows.
-    pub(crate) planned: Option<(&'a Testbed, &'a [Row])>,
+    /// The plan with its own table, which may have other voters, sites and rows.
+    pub(super) planned: Option<&'a RemedyPlan>,
     /// The blocks below the title, below the summary, and at the end. They bring their own headings.
     pub(crate) opening: Vec<Block>,
     pub(crate) plan: Vec<Block>,

@@ -2,8 +2,10 @@
 
 use super::Content;
 use super::figures::{Badge, how_often, sentence};
+use crate::fuzz::failure_modes::notes::is_counted;
 use maud::{Markup, html};
 use squall_fuzzer::failure_modes::{Course, Row};
+use squall_judges::report::RunVerdict;
 use squall_judges::report::format::percent;
 
 /// Further rows are only named or counted, so that the plan stays near the top.
@@ -41,10 +43,16 @@ pub(super) fn what_fails(content: &Content<'_>) -> Markup {
     }
 }
 
-/// How many of a family's rows meet the goal.
+/// How many of a family's rows meet the goal. These figures add up to those of the headline.
 pub(super) fn tally(rows: &[&Row]) -> String {
-    let passed = rows.iter().filter(|row| matches!(Badge::of_row(row), Badge::Passes | Badge::Degraded));
-    format!("{} of {} passed", passed.count(), rows.len())
+    let (modes, others): (Vec<&Row>, Vec<&Row>) = rows.iter().partition(|row| is_counted(row));
+    let passed = modes.iter().filter(|row| row.verdict() == RunVerdict::Pass).count();
+    let others = Vec::from_iter(others.iter().map(|row| row.id.name()));
+    let parts = [
+        (!modes.is_empty()).then(|| format!("{passed} of {} passed", modes.len())),
+        (!others.is_empty()).then(|| format!("not counted: {}", others.join(", "))),
+    ];
+    Vec::from_iter(parts.into_iter().flatten()).join("; ")
 }
 
 fn weakness(content: &Content<'_>, row: &Row) -> Markup {
@@ -106,6 +114,6 @@ fn link(row: &Row) -> Markup {
 /// The rows that fail with the plan, and that passed or were not tested without it.
 fn broken_by_plan<'a>(content: &Content<'a>) -> Vec<&'a str> {
     let was_weak = |id| content.rows.iter().any(|row| row.id == id && row.is_weak());
-    let planned = content.planned.into_iter().flat_map(|(_, rows)| rows);
+    let planned = content.planned.into_iter().flat_map(|plan| &plan.rows);
     planned.filter(|row| row.fails_the_table() && !was_weak(row.id)).map(|row| row.id.name()).collect()
 }

@@ -3,12 +3,14 @@
 use super::Content;
 use super::sketch::sketches;
 use crate::experiment::Runner;
+use crate::fuzz::failure_modes::plan::RemedyPlan;
 use crate::render::html::Service;
 use crate::render::run_page;
 use crate::system::files::was_interrupted;
 use maud::Markup;
 use squall_core::plan::{Expectation, Plan};
-use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_core::time::Time;
+use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
 use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::{Judgement, Report, RunVerdict};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -24,7 +26,8 @@ pub(super) struct WorstRun {
     pub(super) row: RowId,
     pub(super) sketches: Markup,
     pub(super) before: Service,
-    pub(super) after: Option<Service>,
+    /// The title and the service of a run with the plan.
+    pub(super) after: Option<(&'static str, Service)>,
     pub(super) misses_latency: bool,
     /// The page to step through it, and the time at which that should open.
     pub(super) page: Option<String>,
@@ -72,7 +75,7 @@ impl WorstRun {
         let testbed = content.testbed;
         let about = format!("The worst run with {}.", row.id);
         let before = Plan { about, ..row.beginning_of_worst_run(testbed, testbed) };
-        let after = content.planned.map(|(planned, _)| row.beginning_of_worst_run(testbed, planned));
+        let after = content.planned.and_then(|plan| with_plan(plan, row));
 
         let (report, page) = if with_page {
             let (report, recorder) = run_page::recorded(&before);
@@ -90,14 +93,34 @@ impl WorstRun {
         Self {
             row: row.id,
             sketches: sketches(testbed, &report),
-            before: Service::of_run(&report),
-            after: after.map(|plan| Service::of_run(&report_for_pictures(&plan))),
+            before: Service::of_run(&report, start_of_figures(row, testbed)),
+            after,
             misses_latency: missed
                 .any(|expected| matches!(expected.expectation, Expectation::Latency { .. })),
             page,
             opens_at_ns,
         }
     }
+}
+
+/// A run of the plan's own table, so that its chart agrees with the plan's figures. That is the row's worst
+/// run if the plan was tested with its seed. None if the plan changes nothing.
+fn with_plan(plan: &RemedyPlan, row: &Row) -> Option<(&'static str, Service)> {
+    let planned = plan.row(row.id).filter(|_| !plan.unchanged.contains(&row.id))?;
+    let (title, shown) = if planned.seeds.contains(&row.seeds[0]) {
+        ("The same seed with the plan", row)
+    } else {
+        ("The worst run with the plan", planned)
+    };
+
+    let testbed = plan.testbed_of(row.id);
+    let report = report_for_pictures(&shown.beginning_of_worst_run(testbed, testbed));
+    Some((title, Service::of_run(&report, start_of_figures(planned, testbed))))
+}
+
+/// The figures of a row leave out the warm-up, unless that is where it fails.
+fn start_of_figures(row: &Row, testbed: &Testbed) -> Time {
+    if row.fails_by_cold_start() { Time::ZERO } else { testbed.schedule.start }
 }
 
 /// A report without evidence and lost writes, each of which may cost another run.

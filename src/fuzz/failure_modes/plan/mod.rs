@@ -106,8 +106,14 @@ pub(super) struct RemedyPlan {
     /// The same, but with the user's rows where it changes nothing. These have more runs, and so worse ones.
     #[serde(skip)]
     best_known_rows: Vec<Row>,
+    /// The rows whose first runs were as without it. They got no further ones.
+    #[serde(skip)]
+    pub(super) unchanged: Vec<RowId>,
     #[serde(skip)]
     pub(super) testbed: Testbed,
+    /// The testbed in which the `cured` rows ran.
+    #[serde(skip)]
+    testbed_for_cures: Testbed,
     #[serde(skip)]
     difference: Difference,
     #[serde(skip)]
@@ -115,6 +121,17 @@ pub(super) struct RemedyPlan {
     /// The rows that failed, and pass with it under the same faults. Empty if its table is not complete.
     pub(super) cured: Vec<RowId>,
     lost_guarantees: Vec<LostGuarantee>,
+}
+
+impl RemedyPlan {
+    pub(super) fn row(&self, id: RowId) -> Option<&Row> {
+        self.rows.iter().find(|row| row.id == id)
+    }
+
+    /// The testbed in which the runs of one of its rows were drawn.
+    pub(super) fn testbed_of(&self, id: RowId) -> &Testbed {
+        if self.cured.contains(&id) { &self.testbed_for_cures } else { &self.testbed }
+    }
 }
 
 /// The table that a plan is for.
@@ -268,6 +285,7 @@ impl<'a> Task<'a> {
         let is_whole = is_complete && difference.is_complete && self.testbed.only.is_empty();
         assessment.not_checked.extend((!is_whole).then_some(Check::WholeTable));
 
+        let testbed_for_cures = cluster.testbed_for_cures(self);
         let mut testbed = cluster.testbed;
         let gravest = verdict_of_table(&testbed, &rows, self.excuses);
         let achievement = Achievement {
@@ -303,7 +321,9 @@ impl<'a> Task<'a> {
             undoes_regressions,
             rows,
             best_known_rows,
+            unchanged,
             testbed,
+            testbed_for_cures,
         })
     }
 

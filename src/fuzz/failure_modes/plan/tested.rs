@@ -73,6 +73,13 @@ impl TestedVariant {
         Some(!batch.is_empty())
     }
 
+    /// Its cluster with the user's load, faults and goal, where those are harder than its own.
+    pub(super) fn testbed_for_cures(&self, task: Task<'_>) -> Testbed {
+        let mut testbed = self.testbed.with_faults_covering(task.testbed);
+        testbed.schedule = task.testbed.schedule_for_variant(self.testbed.schedule);
+        testbed
+    }
+
     /// Its rows, after each that seems cured has met the user's load, faults and goal, which may be harder
     /// than its own.
     pub(super) fn rows_with_cures_checked(&self, task: Task<'_>, runner: &Runner) -> Option<Vec<Row>> {
@@ -80,8 +87,7 @@ impl TestedVariant {
         let seems_cured = |row: &&Row| !row.is_weak() && task.failing().any(|before| before.id == row.id);
         let cured = Vec::from_iter(rows.iter().filter(seems_cured).map(|row| row.id));
 
-        let mut checked = Self { testbed: self.testbed.with_faults_covering(task.testbed), ..self.clone() };
-        checked.testbed.schedule = task.testbed.schedule_for_variant(self.testbed.schedule);
+        let mut checked = Self { testbed: self.testbed_for_cures(task), ..self.clone() };
         let has_same_faults = checked.testbed.runs_like(&self.testbed);
         checked.table.runs.retain(|(_, run)| !cured.contains(&run.row) || has_same_faults && !run.is_thin);
 

@@ -48,7 +48,8 @@ pub struct Schedule {
     pub(crate) heartbeat: Duration,
     /// The time that a message takes to handle. The rate of a flood follows from it.
     pub(crate) cost_per_frame: Duration,
-    pub(crate) start: Time,
+    /// The end of the warm-up.
+    pub start: Time,
     /// All faults are over by then.
     pub(crate) healed: Time,
     /// The cluster has to serve again from then on.

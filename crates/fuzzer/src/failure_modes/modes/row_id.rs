@@ -72,7 +72,7 @@ impl RowId {
     }
 
     /// Whether the goal limits its outages in full while its fault lasts.
-    pub(crate) fn is_judged_during_fault(self) -> bool {
+    pub fn is_judged_during_fault(self) -> bool {
         !self.rules_out_service()
             && !matches!(self, Self::Single(mode) if mode.slows_all() || mode.extent == Extent::Overload)
     }
