@@ -104,8 +104,10 @@ async function checkFigures(file) {
 test('the figures of the headline, the cards and the charts agree', () => checkFigures(table));
 
 nightly('a row that the plan leaves alone shows no gain by having fewer runs', async () => {
-  spawnSync(process.env.SQUALL, ['fuzz', 'shop.ron', '--out', 'whole'], { cwd: folder });
-  const cards = await checkFigures(join(folder, 'whole/shop/table.html'));
+  // Under this load the plan only adds `check_quorum`, which does nothing after a crash.
+  writeFileSync(join(folder, 'busy.ron'), SCENARIO.replace('count: 4', 'count: 2').replace('10)', '50)'));
+  spawnSync(process.env.SQUALL, ['fuzz', 'busy.ron', '--out', 'whole'], { cwd: folder });
+  const cards = await checkFigures(join(folder, 'whole/busy/table.html'));
   assert.match(cards.find(({ name }) => name === 'leader-crash').sentences[1], /no change in \d+ runs/);
 });
 

@@ -87,7 +87,7 @@ struct Head<'a> {
     nodes: u32,
     voters: u32,
     learners: u32,
-    /// The process, the log and the voters of a node after each record that does not show them, by its number.
+    /// A node's process, log and voters after each record that does not show them, by its number.
     facts: BTreeMap<u64, Facts<'a>>,
     clients: u32,
     /// For each node with an inbox: the number of messages that one lane of it holds.
