@@ -91,8 +91,7 @@ async function checkFigures(file) {
     const [, number = 0, unit] = /([\d.]+)(m?s)/.exec(text) ?? [];
     return number * (unit === 's' ? 1000 : 1);
   };
-  // A table's runs end early. Whether a slow answer is an outage depends on the latency of the whole run.
-  for (const { name, sentences, lanes } of cards.filter((card) => card.name !== 'all-slow-disks')) {
+  for (const { name, sentences, lanes } of cards) {
     for (const [side, lane] of lanes.entries())
       assert.ok(milliseconds(lane) <= milliseconds(sentences[side]), `${name}: ${sentences[side]}; ${lane}`);
   }
