@@ -8,7 +8,8 @@ use crate::trace::Record;
 use crate::view::ByIndex;
 
 /// The committed entry of each index, as the first node that committed it has it. All later commits,
-/// applications and acknowledgements are compared with it.
+/// applications and acknowledgements are compared with it. If they differ, the first node may be the one that
+/// erred, so a finding names both.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedChain {
     entries: ByIndex<Committed>,
@@ -25,6 +26,8 @@ pub(super) struct Committed {
     pub(super) term: Term,
     /// The chained hash of the log up to and including it.
     pub(super) hash: u64,
+    /// The first node that committed it.
+    first: NodeId,
     /// Whether a client was told that it is done.
     acknowledged: bool,
 }
@@ -61,7 +64,7 @@ impl CommittedChain {
             findings.accuse(record, Wrong::CommittedBeyondLog { node, index });
             return false;
         }
-        self.entries.insert(index, Committed { term, hash, acknowledged: false });
+        self.entries.insert(index, Committed { term, hash, first: node, acknowledged: false });
         true
     }
 
@@ -169,7 +172,7 @@ impl CommittedChain {
     }
 }
 
-/// Accuses a node whose entry differs from the committed one.
+/// Reports that a node's entry differs from the committed one.
 #[cold]
 fn accuse_different(
     node: NodeId,
@@ -180,11 +183,12 @@ fn accuse_different(
     findings: &mut Findings,
 ) {
     let (entry, hash) = (Entry { index, term }, Hash(hash));
+    let Committed { first, term, .. } = known;
     findings.accuse(
         record,
-        Wrong::OtherEntryCommitted { node, did, entry, hash, term: known.term, known: Hash(known.hash) },
+        Wrong::OtherEntryCommitted { node, did, entry, hash, first, term, known: Hash(known.hash) },
     );
     if known.acknowledged {
-        findings.accuse(record, Wrong::WriteReplaced { node, did, entry: Entry { index, term: known.term } });
+        findings.accuse(record, Wrong::WriteReplaced { node, did, entry: Entry { index, term } });
     }
 }

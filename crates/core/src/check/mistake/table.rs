@@ -193,10 +193,10 @@ table! {
 
     Property::CommittedChain => {
         Harm OtherEntryCommitted {
-            node: NodeId, did: Words, entry: Entry, hash: Hash, term: Term, known: Hash
+            node: NodeId, did: Words, entry: Entry, hash: Hash, first: NodeId, term: Term, known: Hash
         }
-            "{node} {did} {entry} with log hash {hash}, but the entry committed there is of term {term} with \
-             log hash {known}"
+            "{node} {did} {entry} with log hash {hash}, but {first} had committed one of term {term} with \
+             log hash {known} there; either may be wrong"
         Breach CommittedBeyondLog { node: NodeId, index: Index }
             "{node} committed entry {index}, but has no such entry"
         Breach NotCommitted { node: NodeId, did: Words, entry: Entry }

@@ -9,7 +9,11 @@ fn different_entries_committed_at_one_index() {
         s.wakes(node).stores(node, 1, "a");
     }
     s.wakes(2).stores(2, 2, "b").wakes(1).commits(1, 1).wakes(2).commits(2, 1);
-    s.is_guilty_of(&[CommittedChain]);
+
+    // The order of two commits does not tell which is wrong.
+    let message = s.is_guilty_of(&[CommittedChain]);
+    assert!(message.starts_with("n2 committed entry 1 of term 2"), "{message}");
+    assert!(message.contains("but n1 had committed one of term 1"), "{message}");
 }
 
 #[test]
