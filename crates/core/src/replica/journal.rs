@@ -13,8 +13,10 @@ use std::collections::VecDeque;
 #[derive(Clone, Debug)]
 pub struct Journal {
     state: HardState,
-    /// Each entry in wire form.
-    entries: Vec<Vec<u8>>,
+    /// The entries in wire form.
+    wire: Vec<u8>,
+    /// For each index from 0 on, the length of `wire` up to that entry.
+    ends: Vec<usize>,
     flushed: u64,
     applied: u64,
     issued: WriteId,
@@ -25,16 +27,18 @@ pub struct Journal {
 impl Journal {
     /// Starts with what was read from the disk.
     pub fn recovered(recovered: &Recovered) -> Self {
-        let entries: Vec<Vec<u8>> = Entries::new(&recovered.entries).map(in_wire_form).collect();
-        let flushed = entries.len() as u64;
-        Self {
+        let mut journal = Self {
             state: recovered.hard_state,
-            entries,
-            flushed,
+            wire: Vec::new(),
+            ends: vec![0],
+            flushed: 0,
             applied: 0,
             issued: WriteId::ZERO,
             unflushed: VecDeque::new(),
-        }
+        };
+        Entries::new(&recovered.entries).for_each(|entry| journal.push(entry));
+        journal.flushed = journal.last().0;
+        journal
     }
 
     /// The current term.
@@ -49,7 +53,7 @@ impl Journal {
 
     /// The last entry; 0 if the log is empty.
     pub fn last(&self) -> Index {
-        Index(self.entries.len() as u64)
+        Index(self.ends.len() as u64 - 1)
     }
 
     /// The last durable entry.
@@ -69,13 +73,13 @@ impl Journal {
 
     /// The entries after this one, in wire form.
     pub fn after(&self, index: Index) -> Vec<u8> {
-        let start = usize::try_from(index.0).unwrap_or(usize::MAX);
-        self.entries.get(start..).unwrap_or_default().concat()
+        self.between(index, self.last()).to_vec()
     }
 
     /// The entries after `before` and up to `last`, in wire form. Empty if the log lacks any of them.
-    pub fn between(&self, before: Index, last: Index) -> Vec<u8> {
-        self.entries.get(before.0 as usize..last.0 as usize).unwrap_or_default().concat()
+    pub fn between(&self, before: Index, last: Index) -> &[u8] {
+        let end = |index: Index| self.ends.get(usize::try_from(index.0).ok()?).copied();
+        end(before).zip(end(last)).and_then(|(start, end)| self.wire.get(start..end)).unwrap_or_default()
     }
 
     /// The status of a server with this log. Its commit index is the last applied entry.
@@ -101,7 +105,7 @@ impl Journal {
 
     /// Appends an entry and returns its index.
     pub fn append(&mut self, entry: Entry<'_>, out: &mut Effects) -> Index {
-        self.extend(vec![in_wire_form(entry)], out);
+        self.extend([entry], out);
         self.last()
     }
 
@@ -109,17 +113,16 @@ impl Journal {
     /// first difference on. Returns up to where the log is the leader's. If the log lacks the entry `before`,
     /// it stays as it is, and its end is returned.
     pub fn follow(&mut self, before: Index, entries: Entries<'_>, out: &mut Effects) -> Index {
-        let Some(old) = usize::try_from(before.0).ok().and_then(|start| self.entries.get(start..)) else {
+        if before > self.last() {
             return self.last();
-        };
-        let mut theirs: Vec<Vec<u8>> = entries.map(in_wire_form).collect();
-        let end = Index(before.0 + theirs.len() as u64);
-        let same = old.iter().zip(&theirs).take_while(|(mine, theirs)| mine == theirs).count();
-        if same < old.len().min(theirs.len()) {
-            self.truncate_after(Index(before.0 + same as u64), out);
         }
-        if same < theirs.len() {
-            self.extend(theirs.split_off(same), out);
+        let end = Index(before.0 + entries.count() as u64);
+        let old = Entries::new(self.between(before, self.last()));
+        let same = old.zip(entries).take_while(|(mine, theirs)| mine == theirs).count();
+        let last_same = Index(before.0 + same as u64);
+        if last_same < end {
+            self.truncate_after(last_same, out);
+            self.extend(entries.skip(same), out);
         }
         end
     }
@@ -127,7 +130,8 @@ impl Journal {
     /// Removes the entries after this one, if there are any.
     pub fn truncate_after(&mut self, last: Index, out: &mut Effects) {
         if last < self.last() {
-            self.entries.truncate(last.0 as usize);
+            self.wire.truncate(self.ends[last.0 as usize]);
+            self.ends.truncate(last.0 as usize + 1);
             self.write(Write::TruncateFrom(last.next()), out);
         }
     }
@@ -143,29 +147,29 @@ impl Journal {
     pub fn apply(&mut self, committed: Index, out: &mut Effects) {
         let end = committed.min(self.last()).0;
         if end > self.applied {
-            let entries = out.bytes(&self.entries[self.applied as usize..end as usize].concat());
+            let entries = out.bytes(self.between(self.applied(), Index(end)));
             out.push(Effect::Apply { first: Index(self.applied + 1), entries });
             self.applied = end;
         }
     }
 
-    fn extend(&mut self, entries: Vec<Vec<u8>>, out: &mut Effects) {
-        let (first, bytes) = (Index(self.entries.len() as u64 + 1), out.bytes(&entries.concat()));
-        self.entries.extend(entries);
-        self.write(Write::Append { first, entries: bytes }, out);
+    fn extend<'a>(&mut self, entries: impl IntoIterator<Item = Entry<'a>>, out: &mut Effects) {
+        let before = self.last();
+        entries.into_iter().for_each(|entry| self.push(entry));
+        let entries = out.bytes(self.between(before, self.last()));
+        self.write(Write::Append { first: before.next(), entries }, out);
+    }
+
+    fn push(&mut self, entry: Entry<'_>) {
+        entry.encode(&mut self.wire);
+        self.ends.push(self.wire.len());
     }
 
     fn write(&mut self, write: Write, out: &mut Effects) {
         self.issued = self.issued.next();
-        self.unflushed.push_back((self.issued, self.entries.len() as u64));
+        self.unflushed.push_back((self.issued, self.last().0));
         out.push(Effect::Persist { id: self.issued, write });
     }
-}
-
-fn in_wire_form(entry: Entry<'_>) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    entry.encode(&mut bytes);
-    bytes
 }
 
 #[cfg(test)]
@@ -177,7 +181,9 @@ mod tests {
     }
 
     fn wire(entries: &[(u64, &[u8])]) -> Vec<u8> {
-        entries.iter().flat_map(|(term, data)| in_wire_form(entry(*term, data))).collect()
+        let mut wire = Vec::new();
+        entries.iter().for_each(|(term, data)| entry(*term, data).encode(&mut wire));
+        wire
     }
 
     #[test]
