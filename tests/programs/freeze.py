@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 FOLDER = Path("tests/programs")
-GUIDE = "docs/bring-your-own.md"
+GUIDES = ["docs/bring-your-own.md", "docs/tokio.md"]
 FRONT_PAGE = "src/lib.rs"
 
 # The sources whose doc comments have examples in `cargo doc -p squall`.
@@ -21,7 +21,7 @@ DOCUMENTED = {
     "testing": "crates/fuzzer/src/testing/mod.rs",
 }
 
-# The files in examples/ that the guide points to. Of other-crates, these are the two adapters.
+# The files in examples/ that the guides point to. Of other-crates, these are the two adapters.
 EXAMPLES = [
     "primary-with-backups.rs",
     "primary-with-backups",
@@ -30,13 +30,21 @@ EXAMPLES = [
     "other-crates/tests/raft_lite",
     "other-crates/leader-cut-off.ron",
     "other-crates/power-cut.ron",
+    "tokio-raft/src",
+    "tokio-raft/scenarios",
 ]
+
+# The copy of the Raft on tokio needs a compiler flag, so it is a test of the example's workspace.
+ON_TOKIO = FOLDER / "tokio-raft/src/lib.rs"
+TOKIO_MANIFEST = Path("examples/tokio-raft/Cargo.toml")
 
 # Tests that take more than two seconds.
 SLOW = ["a_single_partition_makes_it_forget"]
 
 # Code in the docs' text that is none of Squall's Rust.
 NOT_OURS = {"BTreeMap", "Cargo.toml", "HashMap", "path", "program", "replay"}
+NOT_OURS |= {"RUSTFLAGS", "default", "rand", "src", "tokio::fs", "type_attribute"}
+NOT_OURS |= {"Learner", "NonVoter", "PreCandidate", "Starve", "Voted", "VoteReply"}
 
 # Its text is about earlier releases.
 NO_INSTRUCTIONS = "docs/reference/compatibility.md"
@@ -54,11 +62,16 @@ def main(commit):
     for name, text in copies.items():
         (FOLDER / name).parent.mkdir(parents=True, exist_ok=True)
         (FOLDER / name).write_text(header + text if name.endswith(".rs") else text)
+    if ON_TOKIO.exists():
+        (FOLDER / "tokio-raft/names.rs").touch()
     subprocess.run(["rustfmt", *FOLDER.rglob("*.rs")], check=True)
 
     missing = missing_code(commit)
     if missing:
-        sys.exit(f"error: {FOLDER} lacks this code of the docs. Add it to names.rs.\n" + "\n".join(missing))
+        advice = "Add it to names.rs, or to tokio-raft/names.rs if it needs tokio."
+        sys.exit(f"error: {FOLDER} lacks this code of the docs. {advice}\n" + "\n".join(missing))
+    if ON_TOKIO.exists() and str(ON_TOKIO) not in TOKIO_MANIFEST.read_text():
+        sys.exit(f"error: nothing builds {ON_TOKIO}. Make it a test in {TOKIO_MANIFEST}, and run it in `.ci/run tokio`.")
 
 
 def git(*arguments):
@@ -81,6 +94,10 @@ def moved(file, text):
     """An example that uses the frozen copies of its scenarios and helpers."""
     for test in SLOW:
         text = text.replace(f"fn {test}(", f'#[ignore = "slow"]\nfn {test}(')
+
+    if "tokio-raft/" in file:
+        text = text.replace('scenarios("', f'scenarios("../../{FOLDER}/tokio-raft/')
+        return text + '\n#[path = "../names.rs"]\nmod names;\n' if file.endswith("lib.rs") else text
 
     if "other-crates/tests/" not in file:
         return text.replace('scenarios("examples/', f'scenarios("{FOLDER}/')
@@ -143,8 +160,8 @@ def missing_code(commit):
 def rust_names(page, text):
     """The names in the text of a page. Outside the pages about Rust, only paths and "Rust type `X`" count."""
     text = re.sub(r"(?s)```.*?```", "", text)
-    names = set(re.findall(r"`\.?([A-Za-z_][\w:.]*)(?:\(\w*\))?`", text)) - NOT_OURS
-    if page in (GUIDE, FRONT_PAGE):
+    names = set(re.findall(r"`\.?([A-Za-z_][\w:.]*)(?:\([\w, .]*\))?(?:\.await)?`", text)) - NOT_OURS
+    if page in (*GUIDES, FRONT_PAGE):
         return names | set(re.findall(r"\]\((\w+::[\w:]+)\)", text))
     return {name for name in names if "::" in name or f"Rust type `{name}`" in text}
 
