@@ -7,9 +7,12 @@ Each hunt has the profile `default`, one job and a minute. The time is processor
 not the build. The exit code is 1 if more than one mistake is missed.
 """
 
+import json
 import os
 import re
+import resource
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -55,8 +58,7 @@ def plant(edits, folder):
     manifest = folder / "Cargo.toml"
     manifest.write_text(manifest.read_text().replace('"../..', f'"{ROOT}'))
 
-    limits = f"jobs(1).within(Duration::from_secs({SECONDS}))"
-    replace_once(folder / "src/simulate.rs", 'fuzz("default", 0..1000)', f'{limits}.fuzz("default", 0..1_000_000)')
+    replace_once(folder / "src/simulate.rs", 'fuzz("default", 0..1000)', 'jobs(1).fuzz("default", 0..1_000_000)')
     for name, old, new in edits:
         replace_once(folder / "src/server" / name, old, new)
 
@@ -66,25 +68,31 @@ def processor_seconds():
     return times.children_user + times.children_system
 
 
-def hunt(folder):
-    """The first failing seed, its failure, and the seconds until the test ends."""
+def build(folder: Path) -> str:
+    """The program with the tests of the crate in this folder."""
     environment = {"CARGO_TARGET_DIR": str(ROOT / "target/tokio-raft"), **os.environ}
-
-    def test(*arguments):
-        command = ["cargo", "test", "--lib", "--locked", *arguments]
-        return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
-
-    built = test("--no-run")
+    command = ["cargo", "test", "--lib", "--locked", "--no-run", "--message-format", "json-render-diagnostics"]
+    built = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
     if built.returncode != 0:
         sys.exit(built.stderr)
+    return next(filter(None, (json.loads(line).get("executable") for line in built.stdout.splitlines())))
+
+
+def hunt(program: str, folder: Path) -> tuple[str | None, str, float]:
+    """The first failing seed, its failure, and the seconds until the test ends."""
+
+    def limit_time() -> None:
+        resource.setrlimit(resource.RLIMIT_CPU, (SECONDS, SECONDS))
 
     began = processor_seconds()
-    ended = test("--", "--exact", TEST)
+    command = [program, "--exact", TEST]
+    ended = subprocess.run(command, cwd=folder, preexec_fn=limit_time, capture_output=True, text=True, check=False)
     seconds = processor_seconds() - began
-    failure = re.search(r"seed (\d+) of default fails by (.+?)\. The smallest", ended.stdout)
-    if ended.returncode != 0 and not failure:
+    if failure := re.search(r"seed (\d+) of default fails by (.+?)\. The smallest", ended.stdout):
+        return failure[1], failure[2], seconds
+    if -ended.returncode not in (signal.SIGKILL, signal.SIGXCPU):
         sys.exit(ended.stdout + ended.stderr)
-    return (*failure.groups(), seconds) if failure else (None, "missed", seconds)
+    return None, "missed", seconds
 
 
 def main():
@@ -97,8 +105,8 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         for name in names:
             plant(MISTAKES[name], Path(folder))
-            seed, failure, seconds = hunt(folder)
-            found += seed is not None and seconds <= SECONDS
+            seed, failure, seconds = hunt(build(Path(folder)), Path(folder))
+            found += seed is not None
             print(f"| {name} | {seed or ''} | {failure} | {seconds:.0f} |", flush=True)
 
     print(f"\n{found} of {len(names)} were found within {SECONDS} s.")
