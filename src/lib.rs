@@ -301,7 +301,9 @@ pub mod testing {
 /// The functions here work in the tasks of a simulated node. All but `random` panic elsewhere.
 #[cfg(feature = "tokio")]
 pub mod tokio {
-    pub use squall_tokio::{Bridge, Node, apply, call, disk, election_timeout, heartbeat, random, send};
+    pub use squall_tokio::{
+        Bridge, Node, apply, call, disk, election_timeout, heartbeat, random, receive, send, set_status,
+    };
 }
 
 /// Squall's own Raft.

@@ -7,6 +7,7 @@ use squall::replica::Role;
 use squall::report::{Report, RunVerdict};
 use squall::tokio::{Bridge, Node, apply, call, disk};
 use std::cell::{Cell, RefCell};
+use std::fmt::Debug;
 use std::rc::Rc;
 use tokio::sync::mpsc;
 
@@ -29,7 +30,8 @@ thread_local!(static DROPPED: Cell<u32> = const { Cell::new(0) });
 #[derive(Debug, Serialize, Deserialize)]
 enum Message {
     RequestVote,
-    Vote,
+    /// Has the voter's term.
+    Vote(u64),
     /// The next entry. All before it are committed.
     Append(String),
     Appended,
@@ -46,7 +48,7 @@ impl<const WAY: u8> Fixed<WAY> {
     async fn lead(peers: Vec<u64>, role: Rc<Cell<Role>>, mut commands: mpsc::UnboundedReceiver<String>) {
         Self::save(|| disk::save_vote(1, Some(1))).await;
         for peer in &peers {
-            call(*peer, Message::RequestVote).await.expect("a vote");
+            assert_eq!(call(*peer, Message::RequestVote).await, Some(1_u64));
         }
         role.set(Role::Leader);
 
@@ -57,7 +59,7 @@ impl<const WAY: u8> Fixed<WAY> {
                 save().await;
             }
             for peer in &peers {
-                call(*peer, Message::Append(command.clone())).await.expect("a reply");
+                call::<Message>(*peer, Message::Append(command.clone())).await.expect("a reply");
             }
             (0..=u8::from(WAY == APPLIES_TWICE)).for_each(|_| apply(&command));
             if WAY == SAVES_LATE {
@@ -83,10 +85,10 @@ impl<const WAY: u8> Fixed<WAY> {
 impl<const WAY: u8> Node for Fixed<WAY> {
     type Message = Message;
 
-    async fn start(id: u64, peers: Vec<u64>) -> Self {
+    async fn start(id: u64, voters: Vec<u64>) -> Self {
         let (role, (commands, submitted)) = (Rc::new(Cell::new(Role::Follower)), mpsc::unbounded_channel());
         if id == 1 {
-            tokio::task::spawn_local(Self::lead(peers, role.clone(), submitted));
+            tokio::task::spawn_local(Self::lead(voters[1..].to_vec(), role.clone(), submitted));
         }
         Self { role, commands, log: RefCell::default() }
     }
@@ -94,7 +96,7 @@ impl<const WAY: u8> Node for Fixed<WAY> {
     async fn handle(&self, from: u64, message: Message) -> Option<Message> {
         let Message::Append(command) = message else {
             Self::save(|| disk::save_vote(1, (WAY != NEVER_SAVES_VOTE).then_some(from))).await;
-            return Some(Message::Vote);
+            return Some(Message::Vote(1));
         };
 
         let keep = self.log.borrow().len();
@@ -114,7 +116,7 @@ impl<const WAY: u8> Node for Fixed<WAY> {
         }
     }
 
-    async fn status(&self) -> (Role, u64) {
+    async fn status(&self) -> (impl Debug, u64) {
         (self.role.get(), 1)
     }
 }
@@ -128,7 +130,10 @@ fn scenario(voters: u32, rate: u32) -> String {
 
 fn with_all_rules<const WAY: u8>(voters: u32) -> Report {
     let bridge = Bridge::<Fixed<WAY>>::new().with_disk();
-    report(bridge.with_votes(|message| matches!(message, Message::Vote).then_some(1)), &scenario(voters, 30))
+    report(
+        bridge.with_votes(|message| matches!(message, Message::Vote(_)).then_some(1)),
+        &scenario(voters, 30),
+    )
 }
 
 fn unobservable(report: &Report) -> Vec<&'static str> {
@@ -159,10 +164,12 @@ fn a_disk_adds_the_rules_on_durability_and_order() {
 
 #[test]
 fn without_a_disk_nodes_still_have_to_agree() {
-    assert_eq!(
-        broken(&report(Bridge::<Fixed<APPLIES_OTHERS>>::new(), &scenario(2, 30))),
-        ["committed chain"]
-    );
+    let report = report(Bridge::<Fixed<APPLIES_OTHERS>>::new(), &scenario(2, 30));
+    assert_eq!(broken(&report), ["committed chain"]);
+
+    // Nothing shows which of the two has erred.
+    let reason = format!("{:?}", report.checks);
+    assert!(reason.contains("n2 committed") && reason.contains("but n1 had committed"), "{reason}");
 }
 
 #[test]

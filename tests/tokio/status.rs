@@ -1,10 +1,14 @@
-//! A status that is read in the middle of a change of term.
+//! A status that has to wait, or that is read in the middle of a change of term.
 
 use crate::toy::{broken, report, sleep_ms};
+use squall::check::Verdict;
 use squall::replica::Role;
+use squall::time::Time;
 use squall::tokio::{Bridge, Node, disk};
 use std::cell::Cell;
+use std::fmt::Debug;
 use std::rc::Rc;
+use tokio::sync::{Mutex, mpsc, oneshot};
 
 /// Each node leads the term of its id. Node 1 then takes term 2, and has its old role while it syncs.
 struct Deposed<const STEPS_DOWN: bool>(Rc<Cell<(Role, u64)>>);
@@ -39,7 +43,7 @@ impl<const STEPS_DOWN: bool> Node for Deposed<STEPS_DOWN> {
 
     async fn submit(&self, _: String) {}
 
-    async fn status(&self) -> (Role, u64) {
+    async fn status(&self) -> (impl Debug, u64) {
         self.0.get()
     }
 }
@@ -49,4 +53,51 @@ fn an_old_role_counts_in_a_new_term_only_after_the_sync() {
     let fields = r#"duration: "1s", cluster: (voters: 2, disk: (flush: Constant("5ms")))"#;
     assert_eq!(broken(&report(Bridge::<Deposed<true>>::new().with_disk(), fields)), [""; 0]);
     assert_eq!(broken(&report(Bridge::<Deposed<false>>::new().with_disk(), fields)), ["election safety"]);
+}
+
+/// Becomes the leader of term 1 while it holds the lock on its role. Only a task tells the term.
+struct Guarded {
+    role: Rc<Mutex<Role>>,
+    questions: mpsc::UnboundedSender<oneshot::Sender<u64>>,
+}
+
+impl Node for Guarded {
+    type Message = ();
+
+    async fn start(_: u64, _: Vec<u64>) -> Self {
+        let role = Rc::new(Mutex::new(Role::Follower));
+        let own = role.clone();
+        tokio::task::spawn_local(async move {
+            let mut role = own.lock().await;
+            sleep_ms(100).await;
+            *role = Role::Leader;
+        });
+
+        let (questions, mut asked) = mpsc::unbounded_channel::<oneshot::Sender<u64>>();
+        tokio::spawn(async move {
+            while let Some(question) = asked.recv().await {
+                let _ = question.send(1);
+            }
+        });
+        Self { role, questions }
+    }
+
+    async fn submit(&self, _: String) {}
+
+    async fn status(&self) -> (impl Debug, u64) {
+        let role = *self.role.lock().await;
+        let (question, answer) = oneshot::channel();
+        self.questions.send(question).expect("its task runs");
+        (role, answer.await.expect("an answer"))
+    }
+}
+
+#[test]
+fn a_status_that_waits_for_a_lock_and_a_task_counts_at_once() {
+    let report = report(Bridge::<Guarded>::new(), r#"duration: "1s", cluster: (voters: 2)"#);
+    let violation = report.checks.iter().find_map(|check| match &check.verdict {
+        Verdict::Violated(violation) => Some((check.name, violation.time)),
+        _ => None,
+    });
+    assert_eq!(violation, Some(("election safety", Time::from_nanos(100_000_000))));
 }

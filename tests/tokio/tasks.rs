@@ -56,12 +56,18 @@ fn wakes_without_an_effect_are_no_causes() {
 fn a_call_returns_the_reply_or_times_out() {
     let bridge = toy! {
         let began = Instant::now();
-        let answered = (call(2, 41_u64).await, began.elapsed());
-        let unanswered = (call(2, 0_u64).await, began.elapsed());
+        let answered = (call::<u64>(2, 41_u64).await, began.elapsed());
+        let unanswered = (call::<u64>(2, 0_u64).await, began.elapsed());
         panic!("{answered:?} {unanswered:?}")
     };
     let message = panic_in(&report(bridge, PAIR)).message;
     assert!(message.contains("(Some(42), 6ms) (None, 1.006s)"), "{message}");
+}
+
+#[test]
+fn a_panic_in_a_handler_is_a_finding_with_its_place() {
+    let message = panic_in(&report(toy! { send(2, u64::MAX) }, PAIR)).message;
+    assert!(message.contains("too large (") && message.contains("toy.rs:"), "{message}");
 }
 
 #[test]

@@ -5,6 +5,7 @@ use squall::check::{Verdict, Violation};
 use squall::replica::{Role, Software};
 use squall::report::Report;
 use squall::tokio::{Bridge, Node};
+use std::fmt::Debug;
 use std::marker::PhantomData;
 use std::time::Duration;
 
@@ -27,12 +28,12 @@ impl<S: Script> Node for Toy<S> {
     }
 
     async fn handle(&self, _: u64, number: u64) -> Option<u64> {
-        (number > 0).then_some(number + 1)
+        (number > 0).then(|| number.checked_add(1).expect("too large"))
     }
 
     async fn submit(&self, _: String) {}
 
-    async fn status(&self) -> (Role, u64) {
+    async fn status(&self) -> (impl Debug, u64) {
         (Role::Follower, 0)
     }
 }

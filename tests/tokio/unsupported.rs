@@ -3,14 +3,14 @@
 use crate::toy::{PAIR, broken, failure_of, leaked, report, sleep_ms, toy};
 use squall::report::{Ending, Report};
 use squall::testing::Storm;
-use squall::tokio::{apply, disk, send};
+use squall::tokio::{apply, call, disk, send};
 use std::time::Duration;
 
 /// Two nodes for more than a minute.
-const LONG: &str = r#"duration: "70s", cluster: (voters: 2)"#;
+pub const LONG: &str = r#"duration: "70s", cluster: (voters: 2)"#;
 
 #[track_caller]
-fn assert_refused(report: &Report, fix: &str) {
+pub fn assert_refused(report: &Report, fix: &str) {
     assert!(matches!(&report.ending, Ending::Unsupported(why) if why.contains(fix)), "{:?}", report.ending);
     assert_eq!(broken(report), [""; 0]);
 }
@@ -45,7 +45,8 @@ fn a_timeout_on_the_standard_clock_is_named() {
 
 #[test]
 fn mistakes_of_an_adapter_are_named() {
-    assert_refused(&report(toy! { send(2, "text") }, PAIR), "send only `u64`");
+    assert_refused(&report(toy! { send(2, "text") }, PAIR), "mixes `&str` and `u64`");
+    assert_refused(&report(toy! { call::<String>(2, 1_u64).await; }, PAIR), "take the reply as");
     assert_refused(&report(toy! { send(0, 1_u64) }, PAIR), "count from 1");
     assert_refused(&report(toy! { disk::save_vote(1, None) }, PAIR), "add `with_disk()`");
     assert_refused(&report(toy! { disk::save_log(1, [(1, "")]) }.with_disk(), PAIR), "has saved only 0");
@@ -53,7 +54,7 @@ fn mistakes_of_an_adapter_are_named() {
 
     let unsaved = toy! {
         send(2, 1_u64);
-        apply(&format!("sqz{:034}", 0));
+        apply(&format!("sqz{}", "a".repeat(34)));
         sleep_ms(20_000).await;
     };
     assert_refused(&report(unsaved.with_disk(), LONG), "call `disk::save_log`");

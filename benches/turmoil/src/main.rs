@@ -1,4 +1,5 @@
-//! Simulates the same Raft under Squall and under turmoil in turn, and prints simulated seconds per second.
+//! Simulates the same Raft under Squall and under turmoil in turn, and prints simulated seconds per second of
+//! processor time.
 //!
 //! Run `cargo run --release` in this folder.
 
@@ -16,8 +17,9 @@ mod under_turmoil;
 
 use message::{Entry, Message};
 use platform::{Platform, Saved};
+use rustix::time::{ClockId, clock_gettime};
 use server::{Raft, Role};
-use std::time::Instant;
+use std::time::Duration;
 
 const ROUNDS: u64 = 7;
 
@@ -40,13 +42,16 @@ fn under_squall(seed: u64, rate: u64) -> u64 {
     report.clients.done
 }
 
-/// The simulated seconds per second of a run.
-#[expect(clippy::disallowed_methods, reason = "a benchmark")]
+/// The simulated seconds of a run per second of processor time.
 fn speed(run: fn(u64, u64) -> u64, seed: u64, rate: u64) -> f64 {
-    let began = Instant::now();
+    let began = processor_time();
     let answered = run(seed, rate);
     assert!(answered * 100 >= rate * SECONDS * 90, "only {answered} writes were answered");
-    SECONDS as f64 / began.elapsed().as_secs_f64()
+    SECONDS as f64 / (processor_time() - began).as_secs_f64()
+}
+
+fn processor_time() -> Duration {
+    clock_gettime(ClockId::ProcessCPUTime).try_into().expect("not negative")
 }
 
 fn median(values: impl Iterator<Item = f64>) -> f64 {

@@ -96,7 +96,7 @@ impl Platform for Arc<Host> {
 
 async fn serve(id: u64) -> turmoil::Result {
     let host = Arc::new(Host { id, socket: bind().await, calls: Mutex::default(), writes: Mutex::default() });
-    let raft = Raft::start(id, NODES.into_iter().filter(|peer| *peer != id).collect(), host.clone());
+    let raft = Raft::start(id, &NODES, host.clone());
     let mut buffer = vec![0; 1 << 16];
     loop {
         match receive(&host.socket, &mut buffer).await {

@@ -139,7 +139,7 @@ mod tests {
     use super::*;
     use squall_core::ids::{Index, NodeId};
     use squall_core::plan::plain::plain;
-    use squall_core::replica::{GivenUp, Members, Recovered, Role};
+    use squall_core::replica::{GivenUp, Members, Recovered};
     use squall_core::rng::Stream;
     use squall_core::time::LocalTime;
 
@@ -152,15 +152,7 @@ mod tests {
             Self
         }
 
-        async fn handle(&self, _: u64, (): ()) -> Option<()> {
-            None
-        }
-
         async fn submit(&self, _: String) {}
-
-        async fn status(&self) -> (Role, u64) {
-            (Role::Follower, 0)
-        }
     }
 
     #[test]

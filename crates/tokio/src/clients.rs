@@ -42,7 +42,7 @@ impl Clients {
         }
         self.last_serial += 1;
         self.waiting.insert(self.last_serial, (request, now));
-        Some(Command::new(out.status.term, self.last_serial, data).into_text())
+        Some(Command::text(out.status.term, self.last_serial, data))
     }
 
     /// Ties a request to the entry that is about to be applied, so that the host answers it.

@@ -18,7 +18,7 @@ pub fn saved_vote() -> (u64, Option<u64>) {
 /// A command comes back with another serial number in its text, so compare entries by index and term.
 #[track_caller]
 pub fn saved_log() -> Vec<(u64, String)> {
-    running::with(|node| node.saved_log.clone())
+    running::with(|node| node.saved_log.from(0).map(|(term, text)| (term, text.to_owned())).collect())
 }
 
 /// Writes the current term, and the vote in it.
@@ -30,9 +30,12 @@ pub fn save_vote(term: u64, vote: Option<u64>) {
 /// Keeps the first `keep` entries of the log, and replaces the rest by `entries`. Only what differs is
 /// written, so a Raft that saves its whole log may pass that with 0.
 #[track_caller]
-pub fn save_log(keep: usize, entries: impl IntoIterator<Item = (u64, impl Into<String>)>) {
-    let entries = entries.into_iter().map(|(term, text)| (term, text.into())).collect();
-    running::ask(Action::SaveLog { keep, entries });
+pub fn save_log(keep: usize, entries: impl IntoIterator<Item = (u64, impl AsRef<str>)>) {
+    let first = running::with(|node| node.texts.len());
+    for (term, text) in entries {
+        running::with(|node| node.texts.push(term, text.as_ref()));
+    }
+    running::with(|node| node.actions.push(Action::SaveLog { keep, texts: first..node.texts.len() }));
 }
 
 /// Waits until all that was saved is durable. Other tasks go on meanwhile.

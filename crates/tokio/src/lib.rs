@@ -11,8 +11,8 @@
 //! | `process` | one node from its start to its crash: turns inputs into tasks, and actions into effects |
 //! | `runtime` | tokio: the clock, the next timer, panics and threads |
 //! | `running` | the node whose tasks this thread is running |
-//! | `message`, `command` | how messages and commands are encoded |
-//! | `log`, `clients` | the entries that a node saves and applies, and the requests that wait for them |
+//! | `message`, `command`, `role` | how messages, commands and roles are encoded |
+//! | `log`, `texts`, `clients` | the entries that a node saves and applies, and the requests that wait |
 //! | `watchdog`, `suspects` | tell mistakes of the adapter, and causes of nondeterminism |
 //!
 //! Tokio needs `--cfg tokio_unstable` to seed `select!`, to tell its next timer, and to stop at a panic.
@@ -30,13 +30,15 @@ mod message;
 mod node;
 #[cfg(tokio_unstable)]
 mod process;
+mod role;
 mod running;
 #[cfg(tokio_unstable)]
 mod runtime;
 mod suspects;
 mod tasks;
+mod texts;
 mod watchdog;
 
 pub use bridge::Bridge;
 pub use node::Node;
-pub use tasks::{apply, call, election_timeout, heartbeat, random, send};
+pub use tasks::{apply, call, election_timeout, heartbeat, random, receive, send, set_status};

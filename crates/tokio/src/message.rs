@@ -22,8 +22,8 @@ impl AnyMessage {
     /// The message, or why it is of another type.
     pub(crate) fn downcast<Message: 'static>(self) -> Result<Message, String> {
         self.value.downcast().map(|message| *message).map_err(|_| {
-            let (sent, declared) = (self.type_name, type_name::<Message>());
-            format!("it sends a `{sent}`\nhelp: send only `{declared}`, its `Node::Message`")
+            let (held, wanted) = (self.type_name, type_name::<Message>());
+            format!("it mixes `{held}` and `{wanted}`\nhelp: send and receive only its `Node::Message`")
         })
     }
 }
@@ -77,6 +77,18 @@ pub(crate) fn encode(
     // Postcard begins an enum with the number of its variant.
     let variant = buffer.get(start).copied().filter(|_| names.len() > 1);
     Ok(variant.unwrap_or(0).min(FIRST_CLIENT_KIND - 1))
+}
+
+/// The fields of the variant in a payload whose message is an enum.
+pub(crate) fn decode_fields<Fields: DeserializeOwned>(payload: &[u8]) -> Result<Fields, String> {
+    let decoded = postcard::from_bytes_exact::<(Header, u32, Fields)>(payload);
+    decoded.map(|(_, _variant, fields)| fields).map_err(|_| {
+        format!(
+            "it takes the reply of a `call` as a `{}`, which the reply does not hold\n\
+             help: take the reply as your `Node::Message`",
+            type_name::<Fields>()
+        )
+    })
 }
 
 /// The header and the message in a payload.

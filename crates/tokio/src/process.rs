@@ -6,28 +6,21 @@ use crate::log::Log;
 use crate::message::{self, AnyMessage, Header, Part};
 use crate::node::Node;
 use crate::running::{self, Action, Context};
-use crate::runtime::{Runtime, Stop};
-use crate::watchdog::Watchdog;
+use crate::runtime::{self, Runtime, Stop};
+use crate::tasks::set_status;
+use crate::texts::Texts;
+use crate::watchdog::{UNREAD, UNSAVED, Watchdog};
 use squall_core::ids::{NodeId, Term, WriteId};
 use squall_core::replica::{Boot, Effect, Effects, GivenUp, Input, Replica, Role, Status};
 use squall_core::time::{Duration, LocalTime};
-use std::cell::{Cell, OnceCell};
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::{Rc, Weak};
-use tokio::sync::{Notify, oneshot};
+use tokio::sync::oneshot;
 use tokio::task::spawn_local;
 
 /// A node is woken at least this often, which keeps far timers from overflowing.
 const LONGEST_SLEEP: std::time::Duration = std::time::Duration::from_secs(3600);
-
-/// The user's node, as the bridge's tasks share it.
-struct Hosted<N> {
-    /// Empty until [`Node::start`] has returned.
-    node: OnceCell<N>,
-    wants_status: Notify,
-    /// The latest answer of [`Node::status`]. It is out of date while that waits for a lock.
-    status: Cell<(Role, u64)>,
-}
 
 /// A running node.
 pub(crate) struct Process<N: Node> {
@@ -36,14 +29,14 @@ pub(crate) struct Process<N: Node> {
     vote_in: Option<VoteIn<N::Message>>,
     kind_names: &'static [&'static str],
     runtime: Runtime,
-    /// The first task owns it, so that a crash drops the node with its tasks.
-    hosted: Weak<Hosted<N>>,
+    /// Empty until [`Node::start`] has returned. The runtime owns it, so that a crash drops it.
+    hosted: Weak<OnceCell<N>>,
     started: LocalTime,
     now: LocalTime,
     log: Log,
     clients: Clients,
     /// The calls that wait for their replies, by number.
-    calls: BTreeMap<u64, oneshot::Sender<AnyMessage>>,
+    calls: BTreeMap<u64, oneshot::Sender<Vec<u8>>>,
     last_call: u64,
     /// The syncs that wait, each for this write.
     syncs: VecDeque<(WriteId, oneshot::Sender<()>)>,
@@ -71,20 +64,25 @@ impl<N: Node> Replica for Process<N> {
 impl<N: Node> Process<N> {
     pub(crate) fn start(bridge: &Bridge<N>, mut boot: Boot<'_>, out: &mut Effects) -> Self {
         let Boot { id, now, options, recovered, .. } = boot;
-        let voters = recovered.genesis.unwrap_or_default().voters;
-        let peers = voters.iter().filter(|peer| *peer != id).map(|peer| peer.0.into()).collect();
-        let (log, saved_log) = Log::recovered(recovered, bridge.has_disk);
+        let voters = recovered.genesis.unwrap_or_default().voters.iter().map(|id| id.0.into()).collect();
+        let log = Log::recovered(recovered, bridge.has_disk);
 
         // Replies and commands of an earlier life may still be on their way, so numbers begin at random.
         let [last_call, last_serial] = boot.stream.words().map(|word| word >> 16);
-        let status = Cell::new((Role::Follower, 0));
-        let hosted = Rc::new(Hosted { node: OnceCell::new(), wants_status: Notify::new(), status });
+        let hosted = Rc::new(OnceCell::<N>::new());
+        let observed = hosted.clone();
+        let ask_for_status = async move || {
+            if let Some(node) = observed.get() {
+                let (role, term) = node.status().await;
+                set_status(role, term);
+            }
+        };
         let mut process = Self {
             id,
             has_disk: bridge.has_disk,
             vote_in: bridge.vote_in,
             kind_names: message::kind_names::<N::Message>(),
-            runtime: Runtime::new(Context::new(boot, saved_log)),
+            runtime: Runtime::new(Context::new(boot, log.saved.clone()), ask_for_status),
             hosted: Rc::downgrade(&hosted),
             started: now,
             now,
@@ -99,14 +97,7 @@ impl<N: Node> Process<N> {
             watchdog: Watchdog::new(options),
         };
 
-        let first_task = async move {
-            let node = N::start(id.0.into(), peers).await;
-            let node = hosted.node.get_or_init(|| node);
-            loop {
-                hosted.wants_status.notified().await;
-                hosted.status.set(node.status().await);
-            }
-        };
+        let first_task = async move { drop(hosted.set(N::start(id.0.into(), voters).await)) };
         let result = process.run(|| drop(spawn_local(first_task)), out);
         process.conclude(result, out);
         process
@@ -122,15 +113,14 @@ impl<N: Node> Process<N> {
             Input::Persisted(write) => {
                 self.durable = write;
                 self.log.journal.persisted(write);
-                self.end_syncs();
                 self.run(|| (), out)
             }
             Input::Propose { request, command } if out.status.role == Role::Leader => {
                 let command = self.clients.admit(request, command, self.now, out);
                 let task = self.hosted.upgrade().zip(command).map(|(hosted, command)| async move {
-                    hosted.node.get().expect("it leads").submit(command).await;
+                    hosted.get().expect("it leads").submit(command).await;
                 });
-                self.run(|| drop(task.map(spawn_local)), out)
+                self.run(|| task.into_iter().for_each(runtime::start), out)
             }
             other => {
                 other.refuse(out.status.leader, out);
@@ -140,7 +130,7 @@ impl<N: Node> Process<N> {
     }
 
     fn receive(&mut self, from: NodeId, payload: &[u8], out: &mut Effects) -> Result<(), Stop> {
-        let (header, message) = message::decode::<N::Message>(payload)?;
+        let Some((header, _)) = Header::read(payload) else { return self.run(|| (), out) };
         self.watchdog.has_acted();
         if header.leads {
             self.heard = self.heard.max(Some((Term(header.term), from)));
@@ -149,34 +139,31 @@ impl<N: Node> Process<N> {
         // A reply that comes late or twice has no call.
         if let Part::Reply(call) = header.part {
             let caller = self.calls.remove(&call);
-            return self.run(|| drop(caller.map(|caller| caller.send(AnyMessage::new(message)))), out);
+            return self.run(|| drop(caller.map(|caller| caller.send(payload.to_vec()))), out);
         }
 
+        let (_, message) = message::decode::<N::Message>(payload)?;
         let task = self.hosted.upgrade().map(|hosted| async move {
-            let Some(node) = hosted.node.get() else { return };
-            if let (Some(reply), Part::Request(call)) =
-                (node.handle(from.0.into(), message).await, header.part)
-            {
+            let Some(node) = hosted.get() else { return };
+            let reply = node.handle(from.0.into(), message).await;
+            let Part::Request(call) = header.part else { return };
+            if let Some(reply) = reply {
                 running::ask(Action::Reply { to: from, call, message: AnyMessage::new(reply) });
+            } else if running::with(|node| node.inbox.is_used) {
+                let what = "it gets a `call`, which `receive` can't answer\nhelp: implement `Node::handle`";
+                running::ask(Action::GiveUp(what.into()));
             }
         });
-        self.run(|| drop(task.map(spawn_local)), out)
+        self.run(|| task.into_iter().for_each(runtime::start), out)
     }
 
     /// Calls `begin` on the runtime, runs tasks until all wait, and carries out what they have asked for.
     fn run(&mut self, begin: impl FnOnce(), out: &mut Effects) -> Result<(), Stop> {
-        let elapsed = std::time::Duration::from_nanos(self.now.since(self.started).nanos());
-        let mut has_run = self.runtime.run(elapsed, begin)?;
-        while has_run {
-            let hosted = self.hosted.upgrade();
-            self.runtime.run(elapsed, || hosted.into_iter().for_each(|it| it.wants_status.notify_one()))?;
+        self.run_tasks(begin, out)?;
 
-            let mut actions = std::mem::take(&mut self.runtime.context.borrow_mut().actions);
-            actions.drain(..).try_for_each(|action| self.carry_out(action, out))?;
-            self.runtime.context.borrow_mut().actions = actions;
-
-            // A sync may find nothing left to wait for.
-            has_run = self.end_syncs() && self.runtime.run(elapsed, || ())?;
+        // A sync may find nothing left to wait for.
+        while self.syncs.front().is_some_and(|(write, _)| *write <= self.durable) {
+            self.run_tasks(|| (), out)?;
         }
 
         while let Some((applied, effect)) = self.log.next_applied(self.durable, out) {
@@ -184,23 +171,40 @@ impl<N: Node> Process<N> {
             out.push(effect);
             self.watchdog.has_applied();
         }
-        let is_unsaved = self.log.has_waiting() && self.durable == self.log.journal.written();
-        Ok(self.watchdog.ends_step(self.now, is_unsaved)?)
+
+        let inbox = &self.runtime.context.borrow().inbox;
+        let unread = (inbox.is_used && !inbox.is_read).then_some(UNREAD);
+        let omission = self.log.has_waiting().then_some(UNSAVED).or(unread);
+        let is_disk_idle = self.durable == self.log.journal.written();
+        Ok(self.watchdog.ends_step(self.now, omission.filter(|_| is_disk_idle))?)
     }
 
-    /// Wakes the tasks whose writes are durable. Returns whether there were any.
-    fn end_syncs(&mut self) -> bool {
-        let waiting = self.syncs.len();
-        while let Some((_, task)) = self.syncs.pop_front_if(|(write, _)| *write <= self.durable) {
-            let _ = task.send(());
-        }
-        self.syncs.len() < waiting
+    /// One round of [`run`](Self::run), which also wakes the tasks whose writes are durable.
+    fn run_tasks(&mut self, begin: impl FnOnce(), out: &mut Effects) -> Result<(), Stop> {
+        let elapsed = std::time::Duration::from_nanos(self.now.since(self.started).nanos());
+        self.runtime.run(elapsed, || {
+            while let Some((_, task)) = self.syncs.pop_front_if(|(write, _)| *write <= self.durable) {
+                let _ = task.send(());
+            }
+            begin();
+        })?;
+
+        // The buffers go back, since the next step needs them again.
+        let mut context = self.runtime.context.borrow_mut();
+        let (mut actions, mut texts) =
+            (std::mem::take(&mut context.actions), std::mem::take(&mut context.texts));
+        drop(context);
+        actions.drain(..).try_for_each(|action| self.carry_out(action, &texts, out))?;
+        texts.truncate(0);
+        let mut context = self.runtime.context.borrow_mut();
+        (context.actions, context.texts) = (actions, texts);
+        Ok(())
     }
 }
 
 /// Effects.
 impl<N: Node> Process<N> {
-    fn carry_out(&mut self, action: Action, out: &mut Effects) -> Result<(), String> {
+    fn carry_out(&mut self, action: Action, texts: &Texts, out: &mut Effects) -> Result<(), String> {
         self.watchdog.has_acted();
         match action {
             Action::Send { to, message, reply } => {
@@ -208,7 +212,10 @@ impl<N: Node> Process<N> {
                 self.send(node_id(to)?, part, message, out)?;
             }
             Action::Reply { to, call, message } => self.send(to, Part::Reply(call), message, out)?,
-            Action::Apply(text) => self.log.note_applied(text, self.barrier)?,
+            Action::Apply(place) => {
+                let (_, text) = texts.from(place).next().expect("it has a text");
+                self.log.note_applied(text, self.barrier)?;
+            }
             Action::SaveVote { .. } | Action::SaveLog { .. } if !self.has_disk => {
                 return Err(
                     "it saves to a disk, but has none\nhelp: add `with_disk()` to its `Bridge`".into()
@@ -217,15 +224,18 @@ impl<N: Node> Process<N> {
             Action::SaveVote { term, vote } => {
                 self.log.journal.promise(Term(term), vote.map(node_id).transpose()?, out);
             }
-            Action::SaveLog { keep, entries } => self.log.save(keep, entries, out)?,
+            Action::SaveLog { keep, texts: places } => {
+                self.log.save(keep, texts.from(places.start).take(places.len()), out)?;
+            }
             Action::Sync(task) => self.syncs.push_back((self.log.journal.written(), task)),
             Action::SyncBlocking => self.barrier = self.log.journal.written(),
+            Action::GiveUp(what) => return Err(what),
         }
         Ok(())
     }
 
     /// Numbers a call, and forgets the oldest ones that nobody waits for.
-    fn open_call(&mut self, reply: oneshot::Sender<AnyMessage>) -> u64 {
+    fn open_call(&mut self, reply: oneshot::Sender<Vec<u8>>) -> u64 {
         while let Some(oldest) = self.calls.first_entry().filter(|call| call.get().is_closed()) {
             oldest.remove();
         }
@@ -251,7 +261,7 @@ impl<N: Node> Process<N> {
     fn conclude(&mut self, result: Result<(), Stop>, out: &mut Effects) {
         match result {
             Ok(()) => {
-                let timer = self.runtime.next_timer().map_or(LONGEST_SLEEP, |timer| timer.min(LONGEST_SLEEP));
+                let timer = self.runtime.next_timer.map_or(LONGEST_SLEEP, |timer| timer.min(LONGEST_SLEEP));
                 out.deadline = Some(self.now + Duration::from_nanos(timer.as_nanos().max(1) as u64));
                 out.status = self.status();
                 if out.status.role != Role::Follower {
@@ -268,7 +278,7 @@ impl<N: Node> Process<N> {
     }
 
     fn status(&self) -> Status {
-        let (role, term) = self.hosted.upgrade().map(|hosted| hosted.status.get()).unwrap_or_default();
+        let (role, term) = self.runtime.context.borrow().status.unwrap_or_default();
         let (mut role, mut term) = (role, Term(term));
 
         // While a Raft syncs a new term, its status may be locked, or show that term with the old role.

@@ -6,10 +6,10 @@
 use crate::running::{self, Context, Entered};
 use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe};
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::sync::{Once, mpsc};
-use std::task::Waker;
+use std::task::{Poll, Waker};
 use std::time::Duration;
 use tokio::runtime::event_loop::LocalEventLoop;
 use tokio::runtime::{Builder, LocalOptions, RngSeed, UnhandledPanic};
@@ -18,11 +18,12 @@ use tokio::runtime::{Builder, LocalOptions, RngSeed, UnhandledPanic};
 const MOST_POLLS: usize = 100_000;
 
 /// Parts of tokio's panics that are no fault of the node, each with what the node does.
-const UNSUPPORTED: [(&str, &str); 4] = [
+const UNSUPPORTED: [(&str, &str); 5] = [
     ("IO is disabled", "it opens a socket\nhelp: use `squall::tokio::call` in place of your transport"),
     ("no signal driver", "it waits for a signal\nhelp: leave that out of `Node::start`"),
     ("can call blocking only", "it calls `block_in_place`\nhelp: run that code directly"),
     ("Cannot start a runtime from within", "it calls `block_on`\nhelp: await that future"),
+    ("Can't get a task id", "it calls `task::id` outside its own tasks\nhelp: use `try_id`"),
 ];
 
 /// Why a node can't go on.
@@ -43,7 +44,11 @@ impl From<String> for Stop {
 pub(crate) struct Runtime {
     /// `None` only while it is dropped.
     event_loop: Option<LocalEventLoop>,
+    /// Polled whenever all tasks wait. As a task it would need a second turn of the event loop in each step.
+    observer: Pin<Box<dyn Future<Output = ()>>>,
     pub(crate) context: Rc<RefCell<Context>>,
+    /// The time until tokio has to look at its timers; `None` if there are none.
+    pub(crate) next_timer: Option<Duration>,
     /// The time that has passed on tokio's clock.
     elapsed: Duration,
     /// Ends the blocking task that holds the clock, when it is dropped.
@@ -51,7 +56,8 @@ pub(crate) struct Runtime {
 }
 
 impl Runtime {
-    pub(crate) fn new(mut context: Context) -> Self {
+    /// A runtime that calls `observe` whenever tasks have run, and all wait again.
+    pub(crate) fn new(mut context: Context, observe: impl AsyncFn() + 'static) -> Self {
         note_places_of_panics();
         let event_loop = Builder::new_current_thread()
             .enable_time()
@@ -66,13 +72,26 @@ impl Runtime {
         let (clock_holder, held) = mpsc::channel();
         event_loop.handle().spawn_blocking(move || held.recv());
 
-        let context = Rc::new(RefCell::new(context));
-        Self { event_loop: Some(event_loop), context, elapsed: Duration::ZERO, _clock_holder: clock_holder }
+        let observer = async move {
+            let has_run = || running::with(|node| std::mem::take(&mut node.has_run));
+            loop {
+                std::future::poll_fn(|_| if has_run() { Poll::Ready(()) } else { Poll::Pending }).await;
+                observe().await;
+            }
+        };
+        Self {
+            event_loop: Some(event_loop),
+            observer: Box::pin(observer),
+            context: Rc::new(RefCell::new(context)),
+            next_timer: None,
+            elapsed: Duration::ZERO,
+            _clock_holder: clock_holder,
+        }
     }
 
-    /// Moves the clock to this time since the start, and calls `begin`, which may spawn or wake tasks. Then
-    /// runs tasks until all wait. Returns whether any has run.
-    pub(crate) fn run(&mut self, elapsed: Duration, begin: impl FnOnce()) -> Result<bool, Stop> {
+    /// Moves the clock to this time since the start, and calls `begin`, which may [`start`] or wake tasks.
+    /// Then runs tasks until all wait.
+    pub(crate) fn run(&mut self, elapsed: Duration, begin: impl FnOnce()) -> Result<(), Stop> {
         let _entered = Entered::new(&self.context);
         let event_loop = self.event_loop.as_mut().expect("not dropped");
         let passed = elapsed - std::mem::replace(&mut self.elapsed, elapsed);
@@ -85,7 +104,20 @@ impl Runtime {
             while polls < MOST_POLLS && event_loop.next_sleep() == Some(Duration::ZERO) {
                 polls += event_loop.tick(MOST_POLLS);
             }
-            polls
+            self.context.borrow_mut().has_run |= polls > 0;
+
+            // The observer may release a lock, or ask a task for its answer.
+            loop {
+                let inside = event_loop.enter();
+                let _ = poll_once(self.observer.as_mut());
+                drop(inside);
+
+                self.next_timer = event_loop.next_sleep();
+                if polls >= MOST_POLLS || self.next_timer != Some(Duration::ZERO) {
+                    return polls;
+                }
+                polls += event_loop.tick(MOST_POLLS);
+            }
         }));
 
         if event_loop.handle().metrics().num_blocking_threads() > 1 {
@@ -106,13 +138,8 @@ impl Runtime {
                             that has passed, such as one from `std::time::Instant`";
                 Err(Stop::Unsupported(what.into()))
             }
-            (Ok(polls), None) => Ok(polls > 0),
+            (Ok(_), None) => Ok(()),
         }
-    }
-
-    /// The time until tokio has to look at its timers; `None` if there are none.
-    pub(crate) fn next_timer(&self) -> Option<Duration> {
-        self.event_loop.as_ref()?.next_sleep()
     }
 }
 
@@ -120,15 +147,33 @@ impl Drop for Runtime {
     fn drop(&mut self) {
         // Destructors may still save or send. That has no effect, as after a real crash.
         let _entered = Entered::new(&self.context);
-        self.event_loop.take().into_iter().for_each(LocalEventLoop::shutdown_background);
+        let Some(event_loop) = self.event_loop.take() else { return };
+        let inside = event_loop.enter();
+        self.observer = Box::pin(async {});
+        drop(inside);
+        event_loop.shutdown_background();
     }
+}
+
+/// Runs a future up to its first wait, and only then makes it a task. Most commands need none.
+pub(crate) fn start(future: impl Future<Output = ()> + 'static) {
+    running::with(|node| node.has_run = true);
+    let mut future = Box::pin(future);
+    if poll_once(future.as_mut()).is_pending() {
+        tokio::task::spawn_local(future);
+    }
+}
+
+/// Polls a future that nothing has to wake.
+fn poll_once(future: Pin<&mut (impl Future<Output = ()> + ?Sized)>) -> Poll<()> {
+    future.poll(&mut std::task::Context::from_waker(Waker::noop()))
 }
 
 /// Moves the paused clock of the current runtime.
 fn advance_clock(by: Duration) {
     // The first poll moves the clock. The future would then only yield.
     if !by.is_zero() {
-        let _ = pin!(tokio::time::advance(by)).poll(&mut std::task::Context::from_waker(Waker::noop()));
+        let _ = poll_once(pin!(tokio::time::advance(by)));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Notices two mistakes of adapters that would otherwise look like a Raft without progress.
+//! Notices mistakes of adapters that would otherwise look like a Raft without progress.
 
 use squall_core::replica::Options;
 use squall_core::time::{Duration, LocalTime};
@@ -10,21 +10,28 @@ const LONGEST_POLLING: Duration = Duration::from_secs(60);
 /// A longer sleep is a timer of its own, and no polling.
 const LONGEST_POLL: Duration = Duration::from_secs(1);
 
-/// A Raft must have saved a command this long after it applied it, unless it waits for its disk.
-const LONGEST_UNSAVED: Duration = Duration::from_secs(10);
+/// A node may leave an omission for this long, unless it waits for its disk.
+const LONGEST_OMISSION: Duration = Duration::from_secs(10);
+
+/// The omission of a node whose applied command is missing from its saved log.
+pub(crate) const UNSAVED: &str = "it has applied a command that is not in its saved log\n\
+                                  help: call `disk::save_log` wherever the log changes";
+
+/// The omission of a node whose messages wait, and which has never asked for one.
+pub(crate) const UNREAD: &str = "it takes no messages\nhelp: implement `Node::handle`, or call `receive`";
 
 /// Watches one node from its start on.
 pub(crate) struct Watchdog {
     /// How much longer it may poll; `None` once it has acted.
     patience: Option<Duration>,
-    /// Since when an applied command has been missing from the saved log.
-    unsaved_since: Option<LocalTime>,
+    /// Since when it has had an omission.
+    omits_since: Option<LocalTime>,
 }
 
 impl Watchdog {
     pub(crate) fn new(options: &Options) -> Self {
         let patience = LONGEST_POLLING.max(options.election_timeout.1.saturating_mul(10));
-        Self { patience: Some(patience), unsaved_since: None }
+        Self { patience: Some(patience), omits_since: None }
     }
 
     /// The node has sent, received, saved or campaigned.
@@ -46,19 +53,17 @@ impl Watchdog {
         Ok(())
     }
 
-    /// A step ends. `is_unsaved` says whether an applied command waits for its entry, with the disk idle.
-    pub(crate) fn ends_step(&mut self, now: LocalTime, is_unsaved: bool) -> Result<(), String> {
-        self.unsaved_since = is_unsaved.then(|| self.unsaved_since.unwrap_or(now));
-        if self.unsaved_since.is_some_and(|since| now.since(since) > LONGEST_UNSAVED) {
-            return Err("it has applied a command that is not in its saved log\n\
-                        help: call `disk::save_log` wherever the log changes"
-                .into());
+    /// A step ends, with this omission if the disk is idle.
+    pub(crate) fn ends_step(&mut self, now: LocalTime, omission: Option<&str>) -> Result<(), String> {
+        self.omits_since = omission.map(|_| self.omits_since.unwrap_or(now));
+        match omission.zip(self.omits_since) {
+            Some((what, since)) if now.since(since) > LONGEST_OMISSION => Err(what.into()),
+            _ => Ok(()),
         }
-        Ok(())
     }
 
     /// The node has applied an entry, so it is not stuck.
     pub(crate) const fn has_applied(&mut self) {
-        self.unsaved_since = None;
+        self.omits_since = None;
     }
 }

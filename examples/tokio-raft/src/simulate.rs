@@ -1,16 +1,16 @@
 //! Connects the Raft to Squall, and tests it.
 
-use crate::{Entry, Message, Platform, Raft, Role, Saved};
-use squall::replica::Role as SquallRole;
+use crate::{Entry, Message, Platform, Raft, Saved};
 use squall::testing::Storm;
 use squall::tokio::{self as sim, Bridge, Node, disk};
+use std::fmt::Debug;
 use std::time::Duration;
 
 impl Node for Raft {
     type Message = Message;
 
-    async fn start(id: u64, peers: Vec<u64>) -> Self {
-        Raft::start(id, peers, Simulated)
+    async fn start(id: u64, voters: Vec<u64>) -> Self {
+        Raft::start(id, &voters, Simulated)
     }
 
     async fn handle(&self, from: u64, message: Message) -> Option<Message> {
@@ -21,12 +21,8 @@ impl Node for Raft {
         Raft::submit(self, command);
     }
 
-    async fn status(&self) -> (SquallRole, u64) {
-        match Raft::status(self) {
-            (Role::Follower, term) => (SquallRole::Follower, term),
-            (Role::Candidate, term) => (SquallRole::Candidate, term),
-            (Role::Leader, term) => (SquallRole::Leader, term),
-        }
+    async fn status(&self) -> (impl Debug, u64) {
+        Raft::status(self)
     }
 }
 

@@ -28,13 +28,13 @@ pub struct Raft {
 
 impl Raft {
     /// Spawns a server's task.
-    pub fn start(id: u64, peers: Vec<u64>, platform: impl Platform) -> Self {
+    pub fn start(id: u64, voters: &[u64], platform: impl Platform) -> Self {
         let Saved { term, vote, log } = platform.load();
         let (events, inbox) = mpsc::unbounded_channel();
         let (status, watched) = watch::channel((Role::Follower, term));
         let server = Server {
             id,
-            peers,
+            peers: voters.iter().copied().filter(|voter| *voter != id).collect(),
             term,
             vote,
             log,
