@@ -54,6 +54,7 @@ mod shards;
 mod shrink;
 mod study;
 mod tcp;
+mod true_of_any_run;
 mod true_sentences;
 mod usage;
 mod what_if;

@@ -135,7 +135,7 @@ fn a_term_from_long_ago_is_said_to_be_old() {
         r#"(at: "2s", for: "3s", do: Partition(isolate: Node(3))), (at: "4s", for: "6s", do: Stop(Node(3)))"#;
     let report = report_of(&scenario("", faults, 0));
     let (outage, _) = outage_from(&report, 10);
-    assert!(outage.why.starts_with("n3 deposed n1: n3 was down"), "{outage:?}");
+    assert!(outage.why.starts_with("n3 deposed n1: n3 had been down"), "{outage:?}");
     assert!(outage.why.ends_with("; before that, n3 was cut off"), "{outage:?}");
 }
 

@@ -138,6 +138,8 @@ pub(crate) struct Ledger {
     pub(crate) marks: Vec<Stretch>,
     /// The roles of each node, in order of time. A node that is down counts as a follower.
     pub(crate) turns: Vec<Vec<Turn>>,
+    /// When the process of each node ended, and when it started again, in order of time.
+    downtimes: Vec<Vec<(Time, Time)>>,
     /// The refusals of votes for a log or a priority, in order of time.
     pub(crate) refusals: Vec<Refusal>,
     /// When a leader began to hand over to which node.
@@ -178,6 +180,7 @@ impl Ledger {
             stretches: Vec::new(),
             marks: Vec::new(),
             turns: vec![Vec::new(); plan.cluster.nodes() as usize],
+            downtimes: vec![Vec::new(); plan.cluster.nodes() as usize],
             refusals: Vec::new(),
             restarts: Vec::new(),
             successors: Vec::new(),
@@ -386,8 +389,25 @@ impl Ledger {
         });
     }
 
+    /// Whether the process of a node was not running for some part of a period.
+    pub(crate) fn was_down(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
+        let all = &self.downtimes[node.slot()];
+        let later = all[all.partition_point(|(_, back)| *back <= from)..].iter();
+        later.take_while(|(down, _)| *down < to).any(|(down, back)| down < back)
+    }
+
+    fn note_downtime(&mut self, record: &Record, node: NodeId) {
+        let all = &mut self.downtimes[node.slot()];
+        match (record.body, all.last_mut().filter(|(_, back)| *back == OPEN)) {
+            (Body::Crashed | Body::Stopped { .. }, None) => all.push((record.time, OPEN)),
+            (Body::Booted { .. }, Some((_, back))) => *back = record.time,
+            _ => {}
+        }
+    }
+
     fn take_of_node(&mut self, record: &Record, node: NodeId) {
         let now = record.time;
+        self.note_downtime(record, node);
         match record.body {
             Body::Booted { blank: false, .. } => self.close(now, |it| it.channel == Channel::Process(node)),
             Body::Crashed => {

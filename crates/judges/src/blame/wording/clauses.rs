@@ -55,7 +55,7 @@ impl History<'_> {
         }
 
         let lagging = take_lags_of_earlier_faults(&mut described.evidence, old_before);
-        let Some(clause) = self.describe_faults(&described.evidence, old_before) else {
+        let Some(clause) = self.describe_faults(&described.evidence, share.period, old_before) else {
             return String::new();
         };
         let clause = self.with_aftermath(clause, &described, share.period, old_before);
@@ -64,7 +64,7 @@ impl History<'_> {
 
     /// What the faults behind this evidence did. They are one scripted fault, or the faults of one storm.
     /// None if no fault is behind the evidence.
-    fn describe_faults(&self, evidence: &[Evidence], old_before: Time) -> Option<String> {
+    fn describe_faults(&self, evidence: &[Evidence], period: Period, old_before: Time) -> Option<String> {
         let mut origins: Vec<Origin> = evidence.iter().map(|piece| piece.root.by).collect();
         origins.sort_shared();
         origins.dedup();
@@ -76,7 +76,7 @@ impl History<'_> {
 
         let mut clause = if !last.nodes.is_empty() {
             let is_old = origins.len() == 1 && last.from_ns.is_some_and(|began| began < old_before.nanos());
-            self.describe_on_nodes(last, evidence, is_old)
+            self.describe_on_nodes(last, evidence, is_old.then_some(period))
         } else if origins.iter().all(hits_same_links) {
             describe_on_links(last, evidence, self.plan.cluster.nodes())
         } else {

@@ -6,6 +6,7 @@
 use super::{nodes_of, range};
 use crate::blame::evidence::Evidence;
 use crate::blame::history::History;
+use crate::blame::period::Period;
 use crate::measure::fault_sources;
 use crate::measure::faults::FaultSpan;
 use crate::words::fault_parameters::traffic;
@@ -39,13 +40,18 @@ impl Predicate {
 }
 
 impl History<'_> {
-    /// What a fault did to the nodes that it hit. `is_old` is whether it began before the period.
-    pub(super) fn describe_on_nodes(&self, fault: &FaultSpan, evidence: &[Evidence], is_old: bool) -> String {
+    /// What a fault did to the nodes that it hit. `later` is the period, if the fault began before it.
+    pub(super) fn describe_on_nodes(
+        &self,
+        fault: &FaultSpan,
+        evidence: &[Evidence],
+        later: Option<Period>,
+    ) -> String {
         let nodes = self.nodes_to_name(fault, evidence);
 
         // Take the most specific words: those for a special case ("was down"), then a clause with the fault's
         // parameters ("n1 was told to hand over to n2"), then the usual ones ("crashed").
-        let predicate = match self.special_predicate(fault, evidence, nodes, is_old) {
+        let predicate = match self.special_predicate(fault, evidence, nodes, later) {
             Some(predicate) => predicate,
             None => match self.clause_with_parameters(fault, evidence, nodes) {
                 Some(clause) => return clause,
@@ -78,15 +84,18 @@ impl History<'_> {
         fault: &FaultSpan,
         evidence: &[Evidence],
         nodes: NodeSet,
-        is_old: bool,
+        later: Option<Period>,
     ) -> Option<Predicate> {
+        let is_old = later.is_some();
         let damaged_log = fault.action != ActionKind::Forge && is_on_channel(evidence, nodes, Channel::Log);
         let freezes_nodes = nodes.iter().all(|node| self.has_blocking_disk(node));
         let outlasts_fault = |piece: &Evidence| fault.to_ns.is_some_and(|end| piece.root.to.nanos() > end);
         let began = Time::from_nanos(fault.from_ns.unwrap_or(0));
 
         Some(match fault.action {
-            ActionKind::Crash | ActionKind::Stop if is_old => Predicate::new("was down", "were down"),
+            ActionKind::Crash | ActionKind::Stop if let Some(period) = later => {
+                return self.being_down(nodes, began, period);
+            }
             ActionKind::Wipe if is_old => Predicate::new("had lost its disk", "had lost their disks"),
             _ if damaged_log => Predicate::new(
                 "lost entries that it had acknowledged",
@@ -103,6 +112,17 @@ impl History<'_> {
             ActionKind::Hang if self.members(began).all().len() == 1 => Predicate::same("hung"),
             _ => return None,
         })
+    }
+
+    /// The words for nodes that a fault had hit at the time `since`, by their recorded state in a later
+    /// period. None if some had yet to go down, as a leader has that hands over first.
+    fn being_down(&self, nodes: NodeSet, since: Time, period: Period) -> Option<Predicate> {
+        let were_down = |period| nodes.iter().all(|node| self.ledger.was_down(node, period));
+        if were_down((period.from, period.to)) {
+            Some(Predicate::new("was down", "were down"))
+        } else {
+            were_down((since, period.from)).then_some(Predicate::same("had been down"))
+        }
     }
 
     /// The whole clause for a fault that needs more than a subject and fixed words; none for other faults.

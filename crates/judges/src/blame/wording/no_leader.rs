@@ -247,7 +247,8 @@ impl<'a> Reason<'a> {
             let action = self.history.ledger.action(stretch.by);
             let is_down = action.is_some_and(|kind| kind.takes_down() && !kind.leaves_damage());
             let overlap = Period::new(stretch.from.max(outage.from), stretch.to.min(outage.to));
-            if is_down && overlap.length() >= quarter(outage.length()) {
+            let is_long = overlap.length() >= quarter(outage.length());
+            if is_down && is_long && self.history.ledger.was_down(node, (outage.from, outage.to)) {
                 nodes.insert(node);
             }
         }
