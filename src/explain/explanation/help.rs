@@ -8,12 +8,14 @@ use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::search::contest::{Contest, confirm};
 use crate::explain::remedy::search::race::Track;
 use crate::explain::remedy::search::remedy_runs::{Request, try_all};
+use crate::explain::remedy::search::shift::Shift;
 use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, MOST_FRESH_SEEDS};
 use crate::explain::remedy::{FEW_SEEDS, Goal, Ranking, Remedy, Stalls, Trouble};
-use crate::render::page::{FAINT, ODD, Page};
+use crate::render::page::{FAINT, ODD, Page, listed};
 use crate::system::files::was_interrupted;
 use serde_json::{Value, json};
 use squall_core::plan::Plan;
+use squall_core::time::Duration;
 use squall_judges::report::Report;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
@@ -46,6 +48,8 @@ pub(crate) struct Help {
     shown: usize,
     /// The assessments of these, and for programs those of all measures that help, by their places.
     assessments: BTreeMap<usize, Assessment>,
+    /// The names of the remedies that don't help if all faults come later, and by how much later.
+    accidents: (Vec<String>, Duration),
     /// A remedy that needs a feature which the implementation lacks.
     missing_feature: Option<Assessment>,
 }
@@ -92,7 +96,8 @@ pub(super) fn tried(
     let mut ranking = Ranking::new(race, &Vec::from_iter(symptoms.map(|expected| expected.text.as_str())));
 
     runs.budget = racing.budget.clone();
-    let (mut evidence, places) = keep_proved(&mut ranking, report, is_chosen_early, &runs);
+    let mut shift = Shift::new(plan, goal, &runs.usual, budget.run);
+    let (mut evidence, places) = keep_proved(&mut ranking, report, is_chosen_early, &runs, &mut shift);
     move_to_front(&mut ranking.helps, &places);
     move_to_front(&mut evidence, &places);
     let shown = places.len();
@@ -108,7 +113,17 @@ pub(super) fn tried(
     }
 
     let missing_feature = if goal.must_pass { missing_feature(plan, &runner) } else { None };
-    let help = Help { seeds, first: plan.seed, load_divisor, ranking, shown, assessments, missing_feature };
+    let accidents = (shift.accidents(), shift.by);
+    let help = Help {
+        seeds,
+        first: plan.seed,
+        load_divisor,
+        ranking,
+        shown,
+        assessments,
+        accidents,
+        missing_feature,
+    };
     (!was_interrupted()).then_some(help)
 }
 
@@ -120,13 +135,15 @@ fn move_to_front<T>(items: &mut [T], places: &[usize]) {
     }
 }
 
-/// Gives fresh seeds to the remedies that would be shown, and takes each remedy without a proved gain out of
-/// those that help. Returns the evidence for each that stays, and the places of those to show.
+/// Gives fresh seeds to the remedies that would be shown. A remedy no longer counts as help if its gain is
+/// not proved, or does not survive the `shift`. Returns the evidence for each that stays, and the places of
+/// those to show.
 fn keep_proved(
     ranking: &mut Ranking,
     report: &Report,
     is_chosen_early: bool,
     track: &dyn Track,
+    shift: &mut Shift<'_>,
 ) -> (Vec<Evidence>, Vec<usize>) {
     let Ranking { goal, present, helps, others, .. } = ranking;
     let of_race = |(_, after): &(Remedy, Trials)| Evidence {
@@ -145,6 +162,14 @@ fn keep_proved(
 
     let mut places = Vec::new();
     for _ in 0..ATTEMPTS {
+        while let Some(accident) = shown(helps, report)
+            .into_iter()
+            .find(|&place| !shift.survives(&helps[place].0, &helps[place].1, present))
+        {
+            evidence.remove(accident);
+            helps.remove(accident);
+        }
+
         places = shown(helps, report);
         let open: Vec<usize> = places.iter().copied().filter(|&place| !evidence[place].is_fresh).collect();
         let remedies: Vec<&Remedy> = open.iter().map(|&place| &helps[place].0).collect();
@@ -241,7 +266,8 @@ impl Help {
 impl Page<'_> {
     /// Prints the best measures with their costs, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
-        let Help { seeds, first, load_divisor, ranking, shown, assessments, missing_feature } = help;
+        let Help { seeds, first, load_divisor, ranking, shown, assessments, accidents, missing_feature } =
+            help;
         let threshold = Yardstick::for_sides([&ranking.present]).and_then(Yardstick::late_after);
         let threshold = threshold.map_or(String::new(), |time| format!("; an answer after {time} is late"));
         self.heading(
@@ -269,6 +295,13 @@ impl Page<'_> {
         }
         if let Some((name, failure)) = ranking.against_expectations.first() {
             self.paragraph(&format!("Service is better with {name}, but then {}.", failure.words()), ODD);
+        }
+        if let (names @ [_, ..], later) = (&accidents.0[..], accidents.1) {
+            let text = format!(
+                "Helps only by accident, and not if all faults come {later} later: {}.",
+                listed(names, 2)
+            );
+            self.paragraph(&text, FAINT);
         }
         if *seeds < ranking.goal.fewest_seeds() {
             self.paragraph("So few runs can miss even a large gain: use --trials 20.", ODD);
@@ -380,6 +413,7 @@ pub(super) fn value(help: &Help) -> Value {
         "unrehearsed": unrehearsed.map(|assessment| &assessment.with).collect::<Vec<_>>(),
         "missing_feature": help.missing_feature,
         "against_expectations": against_expectations,
+        "by_accident": help.accidents.0,
         "no_help": others.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
     })
 }

@@ -233,6 +233,18 @@ mod tests {
     }
 
     #[test]
+    fn a_pause_that_can_depose_a_leader_is_named_only_if_it_gets_shorter() {
+        let text = r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3))"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
+        let words = |least, most| {
+            Cost::of_timeouts(&plan, Duration::from_millis(least), Duration::from_millis(most)).words()
+        };
+
+        assert_eq!(words(150, 200), "followers give up on a silent leader sooner");
+        assert!(words(100, 200).starts_with("a pause of "), "{}", words(100, 200));
+    }
+
+    #[test]
     fn the_heaviest_cost_is_named_first_and_decides_the_order() {
         let heavy = Cost::default().and_election().and(Burden::Hardware, "a disk");
         assert_eq!(heavy.words(), "a disk; one election");

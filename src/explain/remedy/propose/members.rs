@@ -151,7 +151,8 @@ fn kill_and_change_members(plan: &mut Plan, suspect: &Suspect<'_>, at: Time, cha
     plan.faults.push(action_at(at + Duration::from_millis(1), change));
 }
 
-/// Proposes the last resort if a quorum is lost for good: to force a new cluster of the remaining voters.
+/// Proposes the last resort if a quorum is lost for good: to force a new cluster of the remaining voters,
+/// or else of the learners.
 fn force_voters(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     let lost: Vec<&Suspect<'_>> = case.blamed.iter().copied().filter(|suspect| is_lost(suspect)).collect();
     let Some(last_loss) = lost.iter().map(|suspect| suspect.from).max() else { return };
@@ -164,11 +165,18 @@ fn force_voters(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     let members = case.members_at(at);
     let has_survived = |voter: &NodeId| lost.iter().all(|suspect| suspect.node != *voter);
     let survivors: NodeSet = members.voters.iter().filter(has_survived).collect();
-    if survivors.is_empty() || members.is_quorum(survivors) {
+    if members.is_quorum(survivors) {
+        return;
+    }
+    let (survivors, role) = match survivors.is_empty() {
+        true => (members.learners.iter().filter(has_survived).collect(), ", which had not been promoted,"),
+        false => (survivors, ""),
+    };
+    if survivors.is_empty() {
         return;
     }
 
-    let name = format!("a forced new cluster of {survivors} at {at}");
+    let name = format!("a forced new cluster of {survivors}{role} at {at}");
     let cost = Cost::new(Burden::Data, "acknowledged writes may be lost")
         .and_voters(members.voters.len(), survivors.len());
     proposals.add(Kind::OnAll { step: Step::ForceVoters, culprit: None }, name, cost, |plan| {

@@ -20,6 +20,6 @@ mod repairs;
 mod safeguards;
 mod schedule;
 mod script;
-mod settings;
+pub(super) mod settings;
 pub(crate) mod suspects;
 pub(crate) mod validity;

@@ -20,7 +20,7 @@ use squall_judges::report::Report;
 use std::num::{NonZeroU32, NonZeroU64};
 
 /// A limit is raised by this factor, which is large enough to show whether the limit matters.
-pub(super) const TENFOLD: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
+pub(crate) const TENFOLD: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
 
 /// The latency of a flush on a fast disk.
 const FAST_FLUSH: Duration = Duration::from_millis(1);

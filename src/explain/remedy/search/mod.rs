@@ -1,7 +1,8 @@
 //! Finds the remedies that help.
 //!
 //! Remedies `race` for seeds, which come in `rounds`. How near they come to the `goal` gives a `ranking`.
-//! `remedy_runs` makes the runs for the trouble of one run, and a `contest` those for lasting advice.
+//! `remedy_runs` makes the runs for the trouble of one run, and a `contest` those for lasting advice. A
+//! `shift` of the faults in time shows which remedies help only by accident.
 
 mod baseline;
 pub(crate) mod contest;
@@ -10,4 +11,5 @@ pub(crate) mod race;
 pub(crate) mod ranking;
 pub(crate) mod remedy_runs;
 pub(crate) mod rounds;
+pub(crate) mod shift;
 mod thinning;

@@ -101,7 +101,7 @@ pub(crate) struct RemedyRuns<'a> {
     /// The runs of the first few seeds without a remedy.
     first: Vec<Baseline>,
     /// The faults that are blamed in most of them. One run can miss a fault by luck.
-    usual: Vec<FaultSource>,
+    pub(crate) usual: Vec<FaultSource>,
     pub(crate) thinning: Option<Thinning>,
     /// The part of the budget that these runs may take.
     pub(crate) budget: Budget,
