@@ -26,6 +26,7 @@ pub(crate) mod ranking;
 mod recovery;
 mod runner;
 mod samples;
+mod tested;
 mod trial;
 mod trials;
 mod values;
@@ -42,8 +43,9 @@ pub(crate) use pairs::{EARLY_ERROR, ERROR, Pairs, SIDE_EFFECT_ERROR};
 pub(crate) use recovery::Recovery;
 pub(crate) use runner::{Runner, run_trial, run_variant, trial_of_variant};
 pub(crate) use samples::Samples;
+pub(crate) use tested::{Tested, tested};
 pub(crate) use trial::{
-    ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off, is_slower_than_outages,
+    Demanded, ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off, is_slower_than_outages,
 };
 pub(crate) use trials::{Failures, Figure, Trials};
 pub(crate) use values::{FEWEST, Ruling, Values, Wish};

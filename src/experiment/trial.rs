@@ -318,6 +318,12 @@ impl Trial {
         self.expected.iter().find(|demanded| demanded.hash_of_text == xxh3_64(text.as_bytes()))
     }
 
+    /// The places of the expectations that it missed.
+    pub(crate) fn failed_expectations(&self) -> impl Iterator<Item = usize> {
+        let is_missed = move |one: &Demanded| self.missed.iter().any(|text| self.demanded(text) == Some(one));
+        (0..self.expected.len()).filter(move |place| is_missed(&self.expected[*place]))
+    }
+
     /// Its expectations, without those that describe trouble.
     pub(super) fn goals(&self) -> impl Iterator<Item = &Demanded> {
         self.expected.iter().filter(|one| matches!(one.purpose, Purpose::FewElections | Purpose::OtherGoal))

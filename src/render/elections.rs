@@ -9,7 +9,7 @@ use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, percent, short};
 use squall_judges::report::{
-    ElectionReason, ElectionRecord, Report, Succession, Summary, TwoLeaders, Window,
+    Cause, ElectionReason, ElectionRecord, Report, Succession, Summary, TwoLeaders, Window,
 };
 
 /// Maximum number of elections in a table.
@@ -24,6 +24,9 @@ pub(super) const UNFOLLOWED: &str = "leader not followed";
 /// What a needless failover did.
 const NEEDLESS: &str = "needless: the leader was healthy, or back within 1s";
 
+/// What a planned one did. Some software hands over by itself, so it need not follow a request.
+const PLANNED: &str = "planned: the leader handed over, or was taken out";
+
 /// The terms that the reports of one run and of many share.
 pub(super) const LEGEND: [&str; 6] = [
     "failover: from when a leader failed, or last had contact with a quorum, until a new one led. If the \
@@ -32,13 +35,26 @@ pub(super) const LEGEND: [&str; 6] = [
     "rounds: the terms with a candidate.",
     "split vote: a term with several candidates and no winner.",
     "needless: the old leader was healthy, or its trouble was over within 1s.",
-    "interruption: a time without a leader, which then resumed its term.",
+    "interruption: a time without a leader, after which the same leader went on.",
 ];
+
+/// The meaning of each of these causes of time without a leader, unless its name says it.
+pub(super) fn causes_legend(causes: impl Iterator<Item = Cause>) -> Vec<String> {
+    let meaning = |cause| match cause {
+        Cause::LeaderDeposed => Some("a node campaigned although there was a leader, and so unseated it"),
+        Cause::LeaderGaveUp => Some("it stepped down, as it heard from no quorum or was removed"),
+        Cause::LogsBehind => Some("candidates lost, as their logs lacked entries"),
+        Cause::RoundTrip => Some("election timeouts ran out before the votes could arrive"),
+        Cause::BreakerOpen => Some("a circuit breaker held the leader's messages back"),
+        Cause::DiskStalled => Some("votes waited to be written to disk"),
+        _ => None,
+    };
+    causes.filter_map(|cause| Some(format!("{cause}: {}.", meaning(cause)?))).collect()
+}
 
 /// How many failovers were needless, and how many planned; none if all were due to failures.
 pub(super) fn reasons_line(counts: &ElectionCounts) -> Option<String> {
-    let reasons =
-        [(counts.needless_failovers, NEEDLESS), (counts.planned_failovers, "followed an operator's request")];
+    let reasons = [(counts.needless_failovers, NEEDLESS), (counts.planned_failovers, PLANNED)];
     let occurred = reasons.into_iter().filter(|(failovers, _)| *failovers > 0);
     let clauses =
         Vec::from_iter(occurred.map(|(failovers, reason)| format!("{} {reason}", count(failovers))));
@@ -96,7 +112,7 @@ pub(super) fn failover_line(record: &ElectionRecord) -> Option<String> {
         line += &format!("; the {rank} of {}", counted(counts.failovers, "failover"));
         line.extend(reasons_line(&counts).map(|reasons| format!(", of which {reasons}")));
     } else if longest.reason == ElectionReason::Planned {
-        line += "; it followed an operator's request";
+        line += &format!("; {PLANNED}");
     } else if longest.reason == ElectionReason::Needless {
         line += "; needless, as the old leader was healthy or recovered within 1s";
     }
@@ -181,6 +197,7 @@ impl Page<'_> {
         let shares = shares.chain(unfollowed.map(|time| format!("{UNFOLLOWED} {}", short(time))));
         let shares = shares.collect::<Vec<_>>().join(", ");
         self.paragraph(&format!("Time without a leader, by its cause: {shares}."), Style::new());
+        self.legend(&causes_legend(report.causes().into_iter().map(|(cause, _)| cause)));
         self.legend(&LEGEND);
         self.legend(&[
             "announce: from the win until all reachable members had heard from the winner.",

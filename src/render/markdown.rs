@@ -24,12 +24,14 @@ pub(crate) fn render(
     page += &blocks(&parts.harm);
     let file = report.file.as_ref().map_or(String::new(), |file| format!("{}, ", code(file)));
     let with = with_other(report.implementation);
+    let reason = report.reason().map_or(String::new(), |reason| format!(": {}", prose(&reason)));
     page += &format!(
-        "**Verdict: {}**, digest `{}`; {file}seed {}{with}.\n\n",
+        "**Verdict: {}**{reason}, digest `{}`; {file}seed {}{with}.\n\n",
         verdict_words(report.verdict, undone),
         report.digest,
         report.seed
     );
+    page += &blocks(&parts.outcome);
     if let Some(replay) = report.replay() {
         page += &format!("Repeat this run: {}\n\n", code(&replay));
     }
@@ -44,11 +46,10 @@ pub(crate) fn render(
         page += &format!("![Timeline: roles of the nodes, faults, and periods without a leader]({url})\n\n");
     }
     page += &blocks(&parts.failures);
+    page += &blocks(&parts.tested);
     page += &blocks(&parts.events);
     over_time(&mut page, report);
     page += &blocks(&parts.results);
-    page += "## Parameters\n\n";
-    page += &blocks(&parts.parameters);
     format!("{}\n", page.trim_end())
 }
 

@@ -99,7 +99,11 @@ pub(crate) fn write_comparison(
     let document = |document: JsonDocument| {
         ("json", document.with_some("verdict", (!is_complete).then_some(json::INCOMPLETE)).to_string())
     };
-    let mut forms = vec![("md", markdown::page_of(title, blocks)), ("html", html::page_of(title, blocks))];
+    let mut forms = vec![
+        ("txt", FILED.page_of(title, blocks)),
+        ("md", markdown::page_of(title, blocks)),
+        ("html", html::page_of(title, blocks)),
+    ];
     if let Some(pairwise) = sides.pairwise_report() {
         forms.push(document(JsonDocument::new(&pairwise)));
         forms.extend(pairwise.picture().map(|picture| ("svg", picture)));

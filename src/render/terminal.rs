@@ -64,6 +64,16 @@ impl Form<'_> {
         }
     }
 
+    /// A page with these blocks.
+    pub(super) fn page_of(&self, title: &str, blocks: &[Block]) -> String {
+        let mut text = format!("{title}\n");
+        for block in blocks {
+            text.extend(matches!(block, Block::Table(_)).then_some('\n'));
+            text += &self.lay_out(block);
+        }
+        text
+    }
+
     /// Width of a line after the indent.
     pub(super) fn room(&self) -> usize {
         self.width.max(80) - 2

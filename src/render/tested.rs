@@ -1,27 +1,67 @@
-//! What many runs have tested, so that their report can be read without their scenario.
+//! The section on what was tested, by which a saved report can be read without its scenario.
 
-use crate::experiment::batch::Batch;
-use crate::render::page::{Grid, Page, labelled};
+use super::page::{Grid, Page, labelled};
+use crate::experiment::Tested;
 use squall_judges::report::format::wrap;
+use std::ops::Range;
 
-/// The width of the longest name, with the gap after it.
-const NAMES: usize = 20;
+/// The names of parameters that say too little by themselves. Stored reports have the short ones.
+const LABELS: [(&str, &str); 8] = [
+    ("like", "modelled on"),
+    ("switches", "Raft options"),
+    ("call timeout", "RPC timeout"),
+    ("flush", "disk flush time"),
+    ("links", "network delay"),
+    ("client links", "delay to clients"),
+    ("breakers", "RPC breakers"),
+    ("hosts", "CPU time, inbox"),
+];
 
-impl Batch {
-    /// The section with the settings, the faults, the goal, the seeds and the version.
-    pub(super) fn show_tested(&self, page: &mut Page<'_>) {
-        page.heading("What was tested", "");
-        let of_runs = [
-            ("seeds", vec![format!("{} to {}", self.seeds.start, self.seeds.end.saturating_sub(1))]),
-            ("version", vec![concat!("squall ", env!("CARGO_PKG_VERSION")).into()]),
-        ];
+/// The terms that all reports use.
+const TERMS: [&str; 3] = [
+    "All times are simulated, and delays are one way. The nodes are named n1, n2 and so on.",
+    "A seed fixes all random choices of a run. The digest is a hash that shows whether a repeat was exact.",
+    "An outage is a time in which clients asked and were not served. Downtime is the sum of outages.",
+];
+
+impl Page<'_> {
+    /// The heading with its `scope`, and a table of the settings, these `more` rows and Squall's version.
+    pub(crate) fn tested(&mut self, scope: &str, settings: &Tested, more: Tested) {
+        self.heading("What was tested", scope);
+        let version = ("version", vec![concat!("squall ", env!("CARGO_PKG_VERSION")).into()]);
+        let all = settings.iter().cloned().chain(more).chain([version]);
+        self.settings(all.collect());
+    }
+
+    /// A table of settings.
+    pub(crate) fn settings(&mut self, settings: Tested) {
+        let label = |name: &'static str| {
+            LABELS.iter().find(|(short, _)| *short == name).map_or(name, |(_, label)| label)
+        };
+        let widest = settings.iter().map(|(name, _)| label(name).len()).max().unwrap_or(0);
 
         let mut grid = Grid { names: &["setting", "value"], ..Grid::default() };
-        for (name, lines) in self.tested.iter().cloned().chain(of_runs) {
-            for (label, line) in labelled(name, lines) {
-                grid.faint_first(vec![label.into(), wrap(&line, page.room().saturating_sub(NAMES))]);
+        for (name, mut lines) in settings {
+            if name == "clients" {
+                lines = lines.iter().flat_map(|line| line.split("; ")).map(String::from).collect();
+            }
+            for (label, line) in labelled(label(name), lines) {
+                grid.faint_first(vec![label.into(), wrap(&line, self.room().saturating_sub(widest + 2))]);
             }
         }
-        page.grid(grid);
+        self.grid(grid);
+    }
+
+    /// The legend that follows the section.
+    pub(crate) fn terms(&mut self) {
+        self.legend(&TERMS);
+    }
+}
+
+/// The row of that section for these seeds.
+pub(crate) fn seeds(Range { start, end }: Range<u64>) -> (&'static str, Vec<String>) {
+    match end.saturating_sub(1) {
+        last if last > start => ("seeds", vec![format!("{start} to {last}, with one run for each")]),
+        _ => ("seed", vec![start.to_string()]),
     }
 }

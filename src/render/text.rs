@@ -79,18 +79,21 @@ pub(crate) fn full_among_others(report: &Report, form: &Form<'_>) -> String {
 /// The report as blocks, cut where Markdown and HTML put their own content.
 pub(super) struct Parts {
     pub(super) harm: Vec<Block>,
+    /// What follows the verdict.
+    pub(super) outcome: Vec<Block>,
     pub(super) notes: Vec<Block>,
     pub(super) failures: Vec<Block>,
     /// Faults, outages, groups of clients and elections.
     pub(super) events: Vec<Block>,
     /// Figures, verdicts and coverage.
     pub(super) results: Vec<Block>,
-    pub(super) parameters: Vec<Block>,
+    pub(super) tested: Vec<Block>,
 }
 
 pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
     Parts {
         harm: blocks(kind, |page| page.harm(report)),
+        outcome: blocks(kind, |page| page.outcome_of(report)),
         notes: blocks(kind, |page| {
             page.notes(report);
             page.liveness(report);
@@ -104,7 +107,7 @@ pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
             page.results(report);
             report.coverage.iter().for_each(|reached| page.coverage(reached));
         }),
-        parameters: blocks(kind, |page| page.parameters(report, None)),
+        tested: blocks(kind, |page| page.tested_in(report, None)),
     }
 }
 
@@ -144,22 +147,44 @@ impl Page<'_> {
         let fits = report.scenario.chars().count() + whence.chars().count() <= self.room();
         self.text += &format!("{title}{}{whence}\n", if fits { "  " } else { "\n  " });
         self.harm(report);
+        let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
+        let conclusion = format!("Conclusion: {}{reason}.", report.verdict);
+        self.paragraph(&conclusion, verdict_style(report.verdict));
+        self.outcome_of(report);
         if !report.about.is_empty() {
+            self.gap();
             self.paragraph(&report.about, Style::new());
         }
-        self.gap();
-        self.parameters(report, host);
+        self.tested_in(report, host);
+        report.replay().iter().for_each(|replay| self.copyable("repeat this run", replay));
     }
 
-    fn parameters(&mut self, report: &Report, host: Option<&Host>) {
-        let time_name = "virtual time";
-        let names = report.parameters.iter().map(|(name, _)| name.len());
-        let widest = names.chain([time_name.len()]).max().unwrap_or(0);
-        let room = self.room() - widest - 2;
-        let mut grid = Grid { names: &["parameter", "value"], ..Grid::default() };
-        for (name, value) in &report.parameters {
-            grid.faint_first(vec![(*name).into(), wrap(value, room)]);
-        }
+    /// What became of the clients, the safety rules and the goal.
+    fn outcome_of(&mut self, report: &Report) {
+        let clients = &report.clients;
+        let service = match clients.outages {
+            _ if report.service.invoked == 0 => {
+                format!("No client asked. There was no leader for {}.", short(report.time_without_leader()))
+            }
+            0 => "Clients had no outage.".into(),
+            1 => format!("Clients had no service for {}, in 1 outage.", short(clients.downtime)),
+            outages => format!(
+                "Clients had no service for {}, in {} outages of up to {}.",
+                short(clients.downtime),
+                count(outages),
+                short(clients.longest_outage)
+            ),
+        };
+        let operations =
+            clients::availability_line(clients).map_or(String::new(), |line| format!(" {line}."));
+        self.paragraph(&(service + &operations), Style::new());
+        unserved_group(report).iter().for_each(|sentence| self.paragraph(sentence, Style::new()));
+
+        let goal = brief::goal_line(report).map_or(String::new(), |line| format!(" Expectations: {line}."));
+        self.paragraph(&format!("Safety: {}.{goal}", brief::safety_line(report)), Style::new());
+    }
+
+    fn tested_in(&mut self, report: &Report, host: Option<&Host>) {
         let mut time = format!(
             "{}: {}, {} delivered",
             rounded(Time::ZERO + report.simulated),
@@ -171,8 +196,12 @@ impl Page<'_> {
             let wall = short_ns(host.wall_ns);
             time += &format!("; {wall} on this machine, {} x real time", count(ratio));
         }
-        grid.faint_first(vec![time_name.into(), wrap(&time, room)]);
-        self.grid(grid);
+        let seed = ("seed", vec![report.seed.to_string()]);
+        let parameters =
+            Vec::from_iter(report.parameters.iter().map(|(name, text)| (*name, vec![text.clone()])));
+        let settings = if report.tested.is_empty() { &parameters } else { &report.tested };
+        self.tested("", settings, vec![seed, ("virtual time", vec![time])]);
+        self.terms();
     }
 
     fn checks(&mut self, report: &Report) {
@@ -266,7 +295,7 @@ impl Page<'_> {
         }
     }
 
-    /// Why a run stopped at a limit, if it did, and a command that stays below the limit.
+    /// Why a run stopped at a limit, if it did, and what to try.
     pub(crate) fn stop_at_limit(&mut self, report: &Report, subcommand: &str) {
         let Ending::AtLimit(Limit { at, what, way_out }) = &report.ending else { return };
         self.alert(ODD, &format!("The run stopped at a limit at {}", moment(*at)), "");
@@ -275,8 +304,11 @@ impl Page<'_> {
         // Only `run` can end early.
         let subcommand = if matches!(way_out, BelowLimit::Until(_)) { "run" } else { subcommand };
         let command = report.command(subcommand).map_or(String::new(), |command| command + " ");
-        let what = if command.is_empty() { "With this option it" } else { "This run" };
-        self.paragraph(&format!("{what} should stay below the limit:"), Style::new());
+        self.paragraph(
+            "Look in that code for a loop without a pause, such as the retry of a failed call. No setting \
+             ends such a loop. If there is none, try less work:",
+            Style::new(),
+        );
         let line = format!("  {command}{way_out}");
         self.add_as(Block::Lines(vec![(false, line.clone())]), &format!("{line}\n"));
     }

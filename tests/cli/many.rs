@@ -159,7 +159,7 @@ fn several_files_with_many_seeds_begin_with_their_comparison() {
     };
 
     let text = run(&[&slow, &fast, &same], "0..20");
-    let opening = "Only fast meets the goal. fast is better than slow. Better (means): downtime 5";
+    let opening = "Only `fast` meets the goal. fast is better than slow. Better (means): downtime 5";
     assert!(text.starts_with(opening), "{text}");
     assert!(text.contains("same is not clearly more or less available than slow. Side by side"), "{text}");
     assert!(text.contains("medians of 20 seeds, with 95 % intervals"), "{text}");
@@ -294,7 +294,7 @@ fn reports_of_many_runs_are_summaries_and_of_single_ones_whole() {
     );
     assert_eq!(
         fs::read_dir(folder.path()).expect("a folder").count(),
-        5 + 6 + 6 + 4,
+        5 + 6 + 6 + 5,
         "all have a picture, single runs have a page, and the seeds a comparison"
     );
     // A run without a picture removes that of an earlier run.

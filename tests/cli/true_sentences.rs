@@ -65,3 +65,13 @@ fn learners_that_outlive_all_voters_are_named() {
     );
     assert!(text.contains("n4 n5 had not been promoted"), "{text}");
 }
+
+#[test]
+fn a_handover_that_nobody_asked_for_is_no_request_of_an_operator() {
+    let text = said(
+        "run",
+        r#"duration: "8s", cluster: (like: Tikv, voters: 3, first_leader: 1),
+        clients: (count: 1, arrival: OpenLoop(rate: 10)), faults: [(at: "2s", do: DiskFull(Leader))]"#,
+    );
+    assert!(text.contains("the leader handed over") && !text.contains("operator"), "{text}");
+}

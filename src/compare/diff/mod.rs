@@ -8,6 +8,7 @@
 //! then compared by the rules of `experiment`.
 
 mod compare;
+mod opening;
 mod read;
 mod scenario;
 mod screen;

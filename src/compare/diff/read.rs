@@ -5,9 +5,10 @@ use crate::experiment::{Comparable, ElectionFigures, Recovery, ServiceTimes, Tra
 use crate::render::json::INCOMPLETE;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
-use squall_core::plan::Implementation;
+use squall_core::plan::{Implementation, Plan};
 use squall_judges::report::RunVerdict;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// The format that this version reads.
 const FORMAT: u64 = 1;
@@ -44,6 +45,18 @@ pub(super) struct StoredRun {
     pub(super) parameters: BTreeMap<String, String>,
     /// Counters, with dots in the names of groups. A summary has only those that show waste.
     pub(super) counters: BTreeMap<String, u64>,
+    /// The places of the expectations that failed.
+    pub(super) failed_expectations: Vec<usize>,
+    /// None unless the report is about many seeds, and has the text of their scenario.
+    pub(super) batch: Option<Rc<StoredBatch>>,
+}
+
+/// What all runs of a scenario have in common.
+#[derive(Debug, PartialEq)]
+pub(super) struct StoredBatch {
+    pub(super) plan: Plan,
+    /// Whether no more runs failed than were allowed to.
+    pub(super) passes: bool,
 }
 
 impl Document {
@@ -69,7 +82,7 @@ impl Document {
             return Err(format!("this is not a report about runs or a study: {found}\nhelp: {HELP}"));
         }
         let damaged = |error: serde_json::Error| format!("this report is damaged: {error}\nhelp: {HELP}");
-        let Head { format, version, verdict, scenario, lacking, summaries } =
+        let Head { format, version, verdict, scenario, scenario_text, lacking, summaries } =
             serde_json::from_str(text).map_err(damaged)?;
         if format != FORMAT {
             return Err(format!(
@@ -102,12 +115,15 @@ impl Document {
             whole.runs.into_iter().map(|run| (run.scenario.clone(), run.seed, run.stored())).collect()
         };
 
-        // Runs that pass one by one have no verdict together if none tested some part of their scenario.
-        let own = Together { scenario, lacking };
-        for together in summaries.iter().chain([&own]).filter(|together| together.lacking.is_some()) {
-            for (scenario, _, StoredRun { trial, .. }) in &mut runs {
-                if together.scenario.as_ref() == Some(scenario) && trial.verdict == RunVerdict::Pass {
-                    (trial.verdict, trial.failure) = (RunVerdict::Vacuous, together.lacking.clone());
+        let own = Together { scenario, scenario_text, verdict, lacking };
+        for together in summaries.iter().chain([&own]) {
+            let batch = together.batch().map(Rc::new);
+            for (_, _, run) in runs.iter_mut().filter(|(name, ..)| together.scenario.as_ref() == Some(name)) {
+                run.batch.clone_from(&batch);
+
+                // Runs that pass one by one have no verdict together if none tested a part of their scenario.
+                if together.lacking.is_some() && run.trial.verdict == RunVerdict::Pass {
+                    (run.trial.verdict, run.trial.failure) = (RunVerdict::Vacuous, together.lacking.clone());
                 }
             }
         }
@@ -140,6 +156,7 @@ struct Head {
     version: String,
     verdict: Option<String>,
     scenario: Option<String>,
+    scenario_text: Option<String>,
     lacking: Option<String>,
     #[serde(default)]
     summaries: Vec<Together>,
@@ -149,7 +166,17 @@ struct Head {
 #[derive(Deserialize)]
 struct Together {
     scenario: Option<String>,
+    scenario_text: Option<String>,
+    verdict: Option<String>,
     lacking: Option<String>,
+}
+
+impl Together {
+    fn batch(&self) -> Option<StoredBatch> {
+        let text = self.scenario_text.as_ref()?;
+        let (plan, _) = squall_language::scenario::read_for(text, Some(Implementation::Squall)).ok()?;
+        Some(StoredBatch { plan, passes: self.verdict == Some(RunVerdict::Pass.to_string()) })
+    }
 }
 
 /// The summary of many seeds.
@@ -167,6 +194,8 @@ struct OfSeed {
     seed: u64,
     verdict: RunVerdict,
     reason: Option<String>,
+    #[serde(default)]
+    failed_expectations: Vec<usize>,
     digest: String,
     simulated_ns: u64,
     leaderless_ns: u64,
@@ -290,6 +319,7 @@ impl OfSeed {
             implementation: implementation.to_owned(),
             digest: self.digest,
             counters: self.counters,
+            failed_expectations: self.failed_expectations,
             ..StoredRun::default()
         }
     }
@@ -321,6 +351,9 @@ impl Run {
             ..Trial::default()
         };
 
+        let places = 0..self.expectations.len();
+        let failed_expectations =
+            places.filter(|place| self.expectations[*place].verdict == "failed").collect();
         let judged = self.checks.into_iter().chain(self.expectations);
         StoredRun {
             trial: completed(trial, &counters),
@@ -329,6 +362,8 @@ impl Run {
             judged: judged.map(|judged| (judged.name, judged.verdict)).collect(),
             parameters: self.parameters,
             counters,
+            failed_expectations,
+            batch: None,
         }
     }
 }

@@ -1,12 +1,16 @@
 //! Compares the runs of one scenario in two reports, seed by seed.
 
+use super::opening;
 use super::read::{IMPLEMENTATION, Runs, StoredRun};
 use crate::experiment::metric::{
     LONGEST_OUTAGE, MEAN_WAIT, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, Unit, WHOLE,
 };
-use crate::experiment::{Change, FEWEST, Metric, Pairs, Ruling, Trial, Trials, Values, Wish, Yardstick};
+use crate::experiment::{
+    Change, FEWEST, Metric, Pairs, Ruling, Tested, Trial, Trials, Values, Wish, Yardstick, tested,
+};
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedSet};
+use squall_core::plan::Plan;
 use squall_core::statistics::{Interval, mean};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::counted;
@@ -28,6 +32,12 @@ pub(super) struct OfScenario {
     pub(super) only_old: u64,
     /// Number of seeds only in the new report.
     pub(super) only_new: u64,
+    /// Which report meets the goal, and which is best; none if one lacks the text of the scenario.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) conclusion: Option<String>,
+    /// The settings of the new report, if it has that text.
+    #[serde(skip)]
+    pub(super) tested: Option<Tested>,
     /// Parameters that changed.
     pub(super) parameters: Vec<Parameter>,
     /// Verdicts that changed.
@@ -119,8 +129,15 @@ impl OfScenario {
         let judged = |run: &StoredRun| -> Vec<Verdict> {
             run.judged.iter().map(|(name, verdict)| (Some(name.clone()), verdict.clone())).collect()
         };
-        let others = parameters(&first_old.parameters, &first_new.parameters);
+        let batches = first_old.batch.as_deref().zip(first_new.batch.as_deref());
+        let others =
+            match batches.filter(|_| first_old.parameters.is_empty() || first_new.parameters.is_empty()) {
+                Some((old, new)) => parameters(&parameters_of(&old.plan), &parameters_of(&new.plan)),
+                None => parameters(&first_old.parameters, &first_new.parameters),
+            };
         Some(Self {
+            conclusion: batches.and_then(|batches| opening::of_reports(batches.into(), &sides)),
+            tested: first_new.batch.as_ref().map(|batch| tested(&batch.plan)),
             scenario: name.to_owned(),
             pairs: pairs.len() as u64,
             same: pairs.iter().filter(|(_, old, new)| old.digest == new.digest).count() as u64,
@@ -189,6 +206,11 @@ fn implementation(old: &StoredRun, new: &StoredRun) -> Option<Parameter> {
     })
 }
 
+/// The parameters that a summary lacks.
+fn parameters_of(plan: &Plan) -> BTreeMap<String, String> {
+    squall_judges::report::parameters::of(plan).into_iter().map(|(name, text)| (name.into(), text)).collect()
+}
+
 /// The parameters that changed; none if a report has no parameters.
 pub(super) fn parameters(old: &BTreeMap<String, String>, new: &BTreeMap<String, String>) -> Vec<Parameter> {
     if old.is_empty() || new.is_empty() {
@@ -250,9 +272,11 @@ fn measured_alike(pairs: &[Pair<'_>], yardstick: Option<Yardstick>) -> [Trials; 
         None => Some(as_far_as_known_of(trial, other)),
     };
 
+    let (_, first_old, first_new) = pairs[0];
+    let [of_old, of_new] = [first_old, first_new].map(|run| opening::with_goal(run.batch.as_deref()));
     let (old, new) = pairs
         .iter()
-        .filter_map(|(_, old, new)| measure(&old.trial, &new.trial).zip(measure(&new.trial, &old.trial)))
+        .filter_map(|(_, old, new)| measure(&of_old(old), &new.trial).zip(measure(&of_new(new), &old.trial)))
         .unzip();
     [Trials(old), Trials(new)]
 }

@@ -24,9 +24,10 @@ impl Difference {
             let words = self.words();
             let (answer, _) = words.split_once("; ").unwrap_or((&words, ""));
             page.title(answer, &format!("{old} -> {new}"));
+            let few = most.div_ceil(5).min(3);
+            page.openings(self, few);
             page.versions(self);
 
-            let few = most.div_ceil(5).min(3);
             self.regressions.iter().take(few).for_each(|regression| page.paragraph(regression, BAD));
             page.more(self.regressions.len(), few, "regression");
             self.unpaired

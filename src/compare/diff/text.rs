@@ -25,6 +25,7 @@ impl Difference {
         if !brief {
             let [old, new] = names;
             page.text += &format!("{} -> {}\n", page.styled(TITLE, old), page.styled(TITLE, new));
+            page.openings(self, usize::MAX);
             page.difference(self);
             page.gap();
         }
@@ -61,6 +62,7 @@ impl Difference {
     /// The title and the content of a page.
     pub(crate) fn blocks(&self, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
+            page.openings(self, usize::MAX);
             page.paragraph(&format!("Old: {}. New: {}.", as_code(old), as_code(new)), Style::new());
             for regression in &self.regressions {
                 page.paragraph(regression, BAD);
@@ -68,6 +70,12 @@ impl Difference {
             let style = if self.regressed() { BAD } else { Style::new() };
             page.paragraph(&format!("Outcome: {}.", self.words()), style);
             page.difference(self);
+            for OfScenario { scenario, tested, .. } in &self.scenarios {
+                if let Some(tested) = tested {
+                    page.heading("What was tested", &format!("{} in the new report", as_code(scenario)));
+                    page.settings(tested.clone());
+                }
+            }
         });
         (format!("Difference: {}", self.words()), blocks)
     }
@@ -88,6 +96,17 @@ impl Difference {
 }
 
 impl Page<'_> {
+    /// The conclusions on at most `most` scenarios whose runs changed.
+    pub(super) fn openings(&mut self, of: &Difference, most: usize) {
+        let changed = of.scenarios.iter().filter(|one| !one.is_nothing());
+        for (scenario, conclusion) in
+            changed.filter_map(|one| Some((&one.scenario, one.conclusion.as_ref()?))).take(most)
+        {
+            let name = if of.scenarios.len() > 1 { format!("{scenario}: ") } else { String::new() };
+            self.paragraph(&format!("{name}{conclusion}"), TITLE);
+        }
+    }
+
     pub(super) fn versions(&mut self, of: &Difference) {
         let [before, after] = &of.versions;
         if before != after {

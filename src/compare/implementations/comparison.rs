@@ -2,7 +2,7 @@
 
 use crate::experiment::batch::seed_as_text;
 use crate::experiment::metric::{CLIENT_AVAILABILITY, LEADER_AVAILABILITY, LEADERLESS, LONGEST_LEADERLESS};
-use crate::experiment::{self, Change, Metric, Pairs, Ruling, Trials, Values};
+use crate::experiment::{self, Change, Metric, Pairs, Ruling, Tested, Trials, Values};
 use crate::render::batch::Lacking;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
@@ -65,8 +65,14 @@ pub(super) struct OfScenario {
     pub(super) first_seed: u64,
     /// Number of seeds that each implementation has run.
     pub(super) seeds: u64,
+    /// Which implementations meet the goal, and which is best.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) conclusion: Option<String>,
     /// The results of each implementation.
     pub(super) cells: Vec<Cell>,
+    /// Its settings, whatever the implementation.
+    #[serde(skip)]
+    pub(super) tested: Tested,
 }
 
 /// The results of a scenario with one implementation.

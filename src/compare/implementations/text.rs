@@ -38,7 +38,13 @@ impl Comparison {
     }
 
     pub(crate) fn blocks(&self) -> Vec<Block> {
-        blocks(NO_KINDS, |page| page.comparison(self))
+        blocks(NO_KINDS, |page| {
+            page.comparison(self);
+            for scenario in &self.scenarios {
+                page.tested(&as_code(&scenario.scenario), &scenario.tested, Vec::new());
+            }
+            page.terms();
+        })
     }
 
     /// A table with a column for each implementation.
@@ -49,6 +55,10 @@ impl Comparison {
 
 impl Page<'_> {
     fn comparison(&mut self, of: &Comparison) {
+        for OfScenario { scenario, conclusion, .. } in &of.scenarios {
+            let name = if of.scenarios.len() > 1 { format!("{scenario}: ") } else { String::new() };
+            conclusion.iter().for_each(|conclusion| self.paragraph(&format!("{name}{conclusion}"), TITLE));
+        }
         self.paragraph(
             "Every implementation ran the same scenarios and seeds. A run passes if all safety rules and the scenario's expectations \
              hold; a scenario may expect behaviour that only some implementations have.",

@@ -1,8 +1,9 @@
 //! Makes the runs of a comparison.
 
 use super::comparison::{Cell, Comparison, OfRuns, OfScenario, Verdict};
-use crate::experiment::ranking::{Combination, Setup, rank_pair};
-use crate::experiment::{self, Runner, Trial, Trials, Yardstick};
+use crate::experiment::ranking::{Combination, Setup, Sweep, rank_pair};
+use crate::experiment::{self, Runner, Trial, Trials, Yardstick, tested};
+use crate::render::batch::sweep::opening;
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{Progress, Run};
@@ -171,7 +172,17 @@ impl<'a> Work<'a> {
             cells.push(Cell::Runs(OfRuns::new(&runs, first, first_seed, &replay)));
         }
 
+        let able = pairings.iter().zip(judged).filter(|(pairing, _)| pairing.lacking.is_empty());
+        let sides = Vec::from_iter(able.clone().map(|(_, runs)| runs));
+        let named = able.map(|(Pairing { plan, .. }, runs)| {
+            (plan.cluster.implementation.name(), Combination::of_runs(runs, &sides, Setup::default()))
+        });
+
+        let mut common = plan.clone();
+        common.cluster.implementation = Implementation::Squall;
         Some(OfScenario {
+            conclusion: opening(&Sweep::of_named("implementation", named)),
+            tested: tested(&common),
             scenario: plan.name.clone(),
             about: plan.description(),
             file: (*file).to_owned(),

@@ -189,6 +189,7 @@ mod tests {
             }
         };
         Results {
+            tested: Vec::new(),
             name: name.into(),
             about: name.into(),
             first_seed: "0".into(),

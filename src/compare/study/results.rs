@@ -11,6 +11,7 @@
 use super::quantity::{FAILOVER, Kind, Quantity, TOTAL, quantities};
 use super::samples::{Flaw, Samples};
 use crate::experiment::ranking::{Checked, Setup};
+use crate::experiment::{Tested, tested};
 use serde::{Serialize, Serializer};
 use squall_core::plan::{Cell, Implementation, Measure, Study};
 use squall_core::statistics::{
@@ -48,6 +49,9 @@ pub(crate) struct Results {
     /// The scenario's parameters; cells differ from them by their values.
     #[serde(serialize_with = "as_map")]
     pub(crate) parameters: Vec<(&'static str, String)>,
+    /// The same with its load and its faults, for people.
+    #[serde(skip)]
+    pub(crate) tested: Tested,
     /// The scenario's text; empty until it is set.
     pub(crate) scenario: String,
     /// Number of cells in the grid.
@@ -143,6 +147,7 @@ impl Results {
             implementation: study.base.as_ref().map(|it| it.cluster.implementation).unwrap_or_default(),
             axes: study.axes.clone(),
             parameters: study.base.as_ref().map_or(Vec::new(), parameters::of),
+            tested: study.base.as_ref().map_or(Vec::new(), tested),
             scenario: String::new(),
             planned: study.cells.len() as u64,
             cells: cells.into_iter().map(|(cell, samples)| CellResult::new(cell, samples, told)).collect(),

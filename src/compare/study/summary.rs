@@ -9,8 +9,9 @@ use crate::experiment::metric::{
 };
 use crate::experiment::ranking::{Checked, Combination, Sweep};
 use crate::render::batch::sweep::SweepReport;
-use crate::render::page::{Block, NO_KINDS, blocks};
+use crate::render::page::{Block, NO_KINDS, Page, blocks};
 use squall_judges::report::RunVerdict;
+use squall_judges::report::format::count;
 
 /// The table on a page has this many rows.
 const ROWS: usize = 100;
@@ -35,13 +36,21 @@ pub(super) fn summary(results: &Results) -> SweepReport {
     SweepReport::new(String::new(), Sweep { checked, ..sweep })
 }
 
-/// The summary with its plots, for a page.
+/// The summary with its plots and what was tested, for a page.
 pub(super) fn opening(results: &Results) -> Vec<Block> {
     let summary = summary(results);
     blocks(NO_KINDS, |page| {
         summary.fill(page, ROWS);
         summary.add_plots(page);
+        show_tested(results, page);
     })
+}
+
+/// The section on what was tested. It has no goal, since a study checks none.
+pub(super) fn show_tested(results: &Results, page: &mut Page<'_>) {
+    let settings = Vec::from_iter(results.tested.iter().filter(|(name, _)| *name != "goal").cloned());
+    let seeds = format!("{} for each cell, from {} on", count(results.trials), results.first_seed);
+    page.tested("the scenario that each cell changes by its values", &settings, vec![("seeds", vec![seeds])]);
 }
 
 /// The trials that failed, and those that were unsafe, up to the last one with a flaw.

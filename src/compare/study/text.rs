@@ -4,7 +4,7 @@ use super::document::{head, row};
 use super::quantity::Quantity;
 use super::results::{CellResult, Results};
 use super::samples::Flaw;
-use super::summary::summary;
+use super::summary::{show_tested, summary};
 use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
 use crate::render::text::Form;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
@@ -24,6 +24,7 @@ pub(crate) fn render(results: &Results, form: &Form<'_>) -> String {
         page.paragraph(&results.about, FAINT);
     }
     summary(results).fill(&mut page, usize::MAX);
+    show_tested(results, &mut page);
     for (place, quantity) in results.quantities() {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);

@@ -19,6 +19,9 @@ pub(crate) struct OfSeed {
     /// The reason for the verdict, if the run did not pass.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) reason: Option<Box<str>>,
+    /// The places of the expectations that failed, from 0.
+    #[serde(skip_serializing_if = "<[usize]>::is_empty")]
+    failed_expectations: Box<[usize]>,
     /// Virtual time, in nanoseconds.
     pub(crate) simulated_ns: u64,
     /// Time without a leader, in nanoseconds.
@@ -55,6 +58,7 @@ impl OfSeed {
             verdict: run.verdict,
             digest: run.digest,
             reason: run.reason.as_deref().map(Box::from),
+            failed_expectations: run.trial.failed_expectations().collect(),
             simulated_ns: run.trial.length,
             leaderless_ns: run.trial.leaderless,
             spans: u32::try_from(run.spans.len()).unwrap_or(u32::MAX),

@@ -22,7 +22,7 @@ pub(crate) use idle::idle_effects;
 
 use super::metric::BUSY;
 use super::verdict::{Outcomes, Total};
-use super::{Metric, ServedLoad, agreeing_with};
+use super::{Metric, ServedLoad, Tested, agreeing_with, tested};
 use clients::{Groups, Lost};
 use course::{MOST_RUNS, ServiceCourse};
 use downtime::DowntimeCauses;
@@ -37,8 +37,8 @@ use series::{SUMMARISED, Series};
 use shares::{MetDespiteOutage, Standstills, Waived, greatest};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
-use squall_judges::report::{Cause, Effect, Interruption, PATIENCE, Report, parameters};
-use squall_language::scenario::write_test;
+use squall_judges::report::{Cause, Effect, Interruption, PATIENCE, Report};
+use squall_language::scenario;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -52,8 +52,9 @@ pub struct Batch {
     pub(crate) file: String,
     pub(crate) implementation: Implementation,
     pub(crate) seeds: Range<u64>,
-    /// The settings, the faults and the goal, each with a name and its lines.
-    pub(crate) tested: Vec<(&'static str, Vec<String>)>,
+    pub(crate) tested: Tested,
+    /// The scenario without its implementation, so that any program can read it.
+    pub(crate) scenario_text: String,
     /// Whether the user interrupted the runs.
     pub(crate) was_interrupted: bool,
     /// Why else the command has not done all that was asked for.
@@ -113,12 +114,15 @@ impl Batch {
     pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
         let implementation = plan.cluster.implementation;
         let deadline = plan.deadline().unwrap_or(PATIENCE);
+        let mut portable = plan.clone();
+        portable.cluster.implementation = Implementation::Squall;
         Self {
             scenario: plan.name.clone(),
             file,
             implementation,
             seeds,
             tested: tested(plan),
+            scenario_text: scenario::write(&portable),
             deadline,
             served_load: ServedLoad::new(plan),
             elections: Elections::new(plan.duration),
@@ -230,17 +234,6 @@ impl Batch {
     pub fn total(&self) -> &Total {
         &self.outcomes.total
     }
-}
-
-/// The parameters of a plan, with each of its faults, and then its goal.
-fn tested(plan: &Plan) -> Vec<(&'static str, Vec<String>)> {
-    let [faults, storms, goal] = write_test(plan);
-    let mut all = Vec::from_iter(parameters::of(plan).into_iter().map(|(name, text)| (name, vec![text])));
-    for (_, lines) in all.iter_mut().filter(|(name, _)| *name == "faults") {
-        lines.extend(faults.iter().chain(&storms).cloned());
-    }
-    all.push(("goal", if goal.is_empty() { vec!["none beyond the safety rules".into()] } else { goal }));
-    all
 }
 
 /// Serializes a seed as text, since not every JSON reader keeps 64 bits.

@@ -9,19 +9,19 @@ use std::cell::OnceCell;
 pub(crate) const SUMMARISED: [(Metric, &str); 15] = [
     (metric::LEADER_AVAILABILITY, "share of time with a leader"),
     (metric::CLIENT_AVAILABILITY, "share of operations that succeeded"),
-    (metric::TIME_WITH_SERVICE, "share of the time"),
+    (metric::TIME_WITH_SERVICE, "share of the time in which clients were served"),
     (metric::DOWNTIME, "total of all outages in a run, also at the cold start"),
     (metric::LONGEST_OUTAGE, "per run"),
-    (metric::MEAN_WAIT, "until a success; failed operations count too"),
+    (metric::MEAN_WAIT, "per run, until a success; failed operations count too"),
     (metric::THROUGHPUT, "rate of successes"),
     (metric::WORST_GROUP, "per run"),
     (metric::MEAN_LATENCY, "per run, of the operations that succeeded"),
     (metric::TAIL_LATENCY, "per run, of the operations that succeeded"),
     (metric::LEADERLESS, "per run, including the cold start"),
     (metric::ELECTIONS, "number of elections won"),
-    (metric::MESSAGES, "per run"),
-    (metric::REPEATED_REQUESTS, "per run"),
-    (metric::FAILED_CALLS, "per run"),
+    (metric::MESSAGES, "per run, of nodes and clients"),
+    (metric::REPEATED_REQUESTS, "per run, of the retries by clients"),
+    (metric::FAILED_CALLS, "per run, of the RPCs between nodes without an answer in time"),
 ];
 
 /// The values of the runs that have one.

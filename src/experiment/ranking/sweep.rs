@@ -17,6 +17,8 @@ pub(crate) struct Sweep {
     pub(crate) fields: Vec<String>,
     pub(crate) combinations: Vec<Combination>,
     pub(crate) checked: Checked,
+    /// What its combinations are, such as "value" or "scenario".
+    pub(crate) noun: &'static str,
 }
 
 /// For how long the safety rules were checked in each run.
@@ -52,7 +54,16 @@ impl Sweep {
         for combination in &mut combinations {
             combination.given_up = combination.setup.guarantees.given_up(&offered);
         }
-        Self { fields, combinations, checked: Checked::Throughout }
+        Self { fields, combinations, checked: Checked::Throughout, noun: "value" }
+    }
+
+    /// A sweep of things that have names instead of fields.
+    pub(crate) fn of_named<'a>(
+        noun: &'static str,
+        sides: impl IntoIterator<Item = (&'a str, Combination)>,
+    ) -> Self {
+        let named = |(name, side): (&str, Combination)| Combination { values: vec![name.into()], ..side };
+        Self { noun, ..Self::new(vec![String::new()], sides.into_iter().map(named).collect()) }
     }
 
     /// The number of seeds that all combinations have.
@@ -110,6 +121,11 @@ impl Combination {
         let meets_goal = missed.as_ref().map(|missed| !missed.contains(&true));
         columns.push(Self::share_of_runs(MISSED_GOAL, missed.unwrap_or_else(|| vec![false; trials.0.len()])));
         Self { columns, meets_goal, setup, ..Self::default() }
+    }
+
+    /// The same, but meeting any goal if its failed runs `are_allowed`.
+    pub(crate) fn allowing(self, are_allowed: bool) -> Self {
+        Self { meets_goal: self.meets_goal.map(|meets| meets || are_allowed), ..self }
     }
 
     /// The column of a metric that is the share of runs with a property.

@@ -41,6 +41,7 @@ impl Batch {
             package: self.implementation.guest_package(),
             seeds: [self.seeds.start.to_string(), self.seeds.end.to_string()],
             tested: self.tested.iter().map(|(name, lines)| (*name, lines.as_slice())).collect(),
+            scenario_text: &self.scenario_text,
             replay: self.replay(),
             runs: self.outcomes.total.runs,
             interrupted: self.interruption(),
@@ -91,6 +92,7 @@ impl Batch {
         ShortSummary {
             scenario: self.scenario.clone(),
             file: self.file.clone(),
+            scenario_text: self.scenario_text.clone(),
             verdict: self.verdict_key(),
             allowed_failures: self.outcomes.allowance,
             lacking: self.outcomes.lacking.clone(),
@@ -138,6 +140,7 @@ struct Document<'a> {
     package: Option<&'static str>,
     seeds: [String; 2],
     tested: BTreeMap<&'static str, &'a [String]>,
+    scenario_text: &'a str,
     replay: String,
     runs: u64,
     /// Left out unless the runs were interrupted.
@@ -205,6 +208,7 @@ struct OfElections {
 pub(crate) struct ShortSummary {
     scenario: String,
     file: String,
+    scenario_text: String,
     verdict: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     allowed_failures: Option<Allowance>,

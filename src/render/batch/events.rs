@@ -1,10 +1,10 @@
 //! The table of what happened in many runs together: downtime, elections, replication, faults and safety.
 
-use crate::experiment::batch::Batch;
 use crate::experiment::batch::downtime::DowntimeCause;
+use crate::experiment::batch::{Batch, LISTED};
 use crate::experiment::metric::BUSY;
 use crate::experiment::verdict::SafetyVerdict;
-use crate::render::page::{Grid, labelled};
+use crate::render::page::{Grid, Page, labelled};
 use crate::render::text::effect_rows;
 use crate::render::text::inboxes::{busy_text, capacity_clause};
 use squall_judges::report::Cause;
@@ -54,6 +54,19 @@ impl Batch {
             grid.faint_first(vec![label.into(), text]);
         }
         grid
+    }
+
+    /// The section on the causes of downtime, and on what faults and defences did.
+    pub(super) fn show_faults(&self, page: &mut Page<'_>) {
+        let downtime = self.downtime_rows().into_iter().map(|(_, label, text)| (label, text));
+        let mut grid = Grid::default();
+        for (label, text) in downtime.chain(effect_rows(&self.effects, LISTED, LISTED)) {
+            grid.faint_first(vec![label.into(), text]);
+        }
+        if !grid.rows.is_empty() {
+            page.heading("Effects", "in all runs together");
+            page.grid(grid);
+        }
     }
 
     pub(super) fn election_and_replication_rows(

@@ -14,7 +14,6 @@ mod shares;
 mod side_by_side;
 mod summary;
 pub(crate) mod sweep;
-mod tested;
 
 use crate::experiment::batch::each::OfSeed;
 pub use crate::experiment::batch::{Batch, CauseSum, Figures, LISTED};

@@ -11,13 +11,21 @@ use crate::experiment::{Metric, Wish};
 use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::render::times::short_ns;
-use crate::render::{elections, text};
+use crate::render::{elections, tested, text};
 use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
 use squall_judges::report::{Cause, Report, arguments_for, option_for, program_for, with_other};
 use std::ops::Range;
+
+/// The terms in the table of elections that the report of one run lacks.
+const TERMS: [&str; 4] = [
+    "Each row begins with how often that happened. p50, p90: half and 90 % of them took at most this long.",
+    "cold start: from the start of a run until its first leader.",
+    "two leaders: a replaced leader still acted as one. That is safe, as it can commit nothing.",
+    "catch-up: from the return of a node until it had the entries that it missed, or a snapshot.",
+];
 
 /// The parts of the summary.
 pub(in crate::render) struct Parts {
@@ -69,6 +77,7 @@ impl Batch {
             page.copyable("repeat these runs", &self.replay());
             page.heading("All runs", "");
             self.summary(&mut page);
+            self.show_faults(&mut page);
             self.spans(&mut page);
             self.causes(&mut page);
         }
@@ -102,6 +111,11 @@ impl Batch {
             causes: blocks(kind, |page| self.causes(page)),
             failed,
         }
+    }
+
+    fn show_tested(&self, page: &mut Page<'_>) {
+        page.tested("", &self.tested, vec![tested::seeds(self.seeds.clone())]);
+        page.terms();
     }
 
     /// The conclusion in one sentence.
@@ -214,6 +228,7 @@ impl Batch {
             grid.faint_first(vec![label.into(), text]);
         }
         page.grid(grid);
+        page.legend(&TERMS);
         page.legend(&elections::LEGEND);
 
         self.elections.show_periods(page);
@@ -238,6 +253,7 @@ impl Batch {
             grid.rows.push(vec![cause, time, share, count(sum.spans), count(sum.runs)]);
         }
         page.grid(grid);
+        page.legend(&elections::causes_legend(self.causes.keys().copied()));
         page.legend(&[
             "time: the sum over all runs. share: its part of all time without a leader.",
             "periods: how many periods without a leader had this as their main cause.",

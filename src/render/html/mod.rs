@@ -50,7 +50,7 @@ pub(crate) fn render(
     let body = html! {
         h1 { (report.scenario) }
         (blocks(&parts.harm))
-        (opening(report, undone))
+        (opening(report, &parts.outcome, undone))
         @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
         (blocks(&parts.notes))
         @if !report.about.is_empty() { p { (code(&report.about)) } }
@@ -61,6 +61,7 @@ pub(crate) fn render(
             (timeline::table(timelines))
         }
         (blocks(&parts.failures))
+        (blocks(&parts.tested))
         (blocks(&parts.events))
         @if let Some(chart) = charts::vacancies("Failovers", "failovers", lengths, Vec::new()) {
             h3 { "Failovers" }
@@ -68,8 +69,6 @@ pub(crate) fn render(
         }
         (charts::frames(report))
         (blocks(&parts.results))
-        h2 { "Parameters" }
-        (blocks(&parts.parameters))
     };
     let verdict = verdict_words(report.verdict, undone);
     page(&format!("{}{}: {verdict}", report.scenario, with_other(report.implementation)), &body)
@@ -114,13 +113,14 @@ pub fn picture(report: &Report) -> Option<String> {
     report.timeline.as_ref().map(|timelines| timeline::chart(report, timelines).file())
 }
 
-/// The verdict and how to repeat the run.
-fn opening(report: &Report, undone: Option<&str>) -> Markup {
+/// The verdict, the `outcome`, and how to repeat the run.
+fn opening(report: &Report, outcome: &[Block], undone: Option<&str>) -> Markup {
     html! {
         p.verdict {
             "Verdict: " (verdict(report.verdict, undone))
             @if let Some(reason) = report.reason() { ": " (reason) }
         }
+        (blocks(outcome))
         p {
             "digest: " code { (report.digest) }
             "; " @if let Some(file) = &report.file { code { (file) } ", " }

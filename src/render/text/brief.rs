@@ -156,16 +156,8 @@ impl Page<'_> {
         }
         row("safety", safety_line(report));
 
-        if !report.expectations.is_empty() {
-            let number = |verdict| report.expectations.iter().filter(|it| it.verdict == verdict).count();
-            let untested = match number(Judgement::Vacuous) + number(Judgement::Waived) {
-                0 => String::new(),
-                untested => format!(", {untested} not tested"),
-            };
-            row(
-                "expected",
-                format!("{} of {} met{untested}", number(Judgement::Held), report.expectations.len()),
-            );
+        if let Some(line) = goal_line(report) {
+            row("expected", line);
             report.met_in_part().for_each(|met| row("", format!("{}: {}", met.text, met.why)));
         }
         self.grid(grid);
@@ -244,18 +236,31 @@ impl Page<'_> {
     }
 }
 
+/// How many expectations were met; none without any.
+pub(super) fn goal_line(report: &Report) -> Option<String> {
+    let number = |verdict| report.expectations.iter().filter(|it| it.verdict == verdict).count();
+    let others = [(Judgement::Vacuous, "had nothing to check"), (Judgement::Waived, "waived")];
+    let others = others.into_iter().filter(|(verdict, _)| number(*verdict) > 0);
+    let others: String = others.map(|(verdict, how)| format!(", {} {how}", number(verdict))).collect();
+    let all = report.expectations.len();
+    (all > 0).then(|| format!("{} of {all} met{others}", number(Judgement::Held)))
+}
+
 /// How many safety rules held, and what became of the others.
-fn safety_line(report: &Report) -> String {
+pub(super) fn safety_line(report: &Report) -> String {
     let number = |wanted: fn(&Verdict) -> bool| {
         report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
     };
     let held = number(|verdict| matches!(verdict, Verdict::Held(_)));
     let allowed = report.checks.iter().filter(|check| report.excuse(check).is_some()).count() as u64;
+    let vacuous = report.checks.iter().filter(|check| check.verdict == Verdict::Vacuous);
+    let hidden = vacuous.clone().filter(|check| !report.is_observable(check)).count() as u64;
     let others = [
         (number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "broken"),
         (allowed, "broken as the scenario allows"),
         (number(|verdict| matches!(verdict, Verdict::Undecided(_))), "undecided"),
-        (number(|verdict| matches!(verdict, Verdict::Vacuous)), "not tested"),
+        (vacuous.count() as u64 - hidden, "had nothing to check in this run"),
+        (hidden, "can't be observed in this implementation"),
     ];
     let others = others.iter().filter(|(rules, _)| *rules > 0);
     let others: String = others.map(|(rules, how)| format!(", {} {how}", count(*rules))).collect();

@@ -80,14 +80,18 @@ impl<'plan> CheckedRun<'plan> {
         }
 
         let capacity = |service: &ComparableService| scenario.capacity_with(service);
+        let is_shown = is_always_shown || assessed.failed();
         let inquiries = Inquiries {
-            capacity: if is_always_shown || assessed.failed() { Some(&capacity) } else { None },
+            capacity: if is_shown { Some(&capacity) } else { None },
             coverage: coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan))),
             timeline: timeline.map(|timeline| timeline.all(run.outcome.end)),
             idle_bug: idle_bug(again, &assessed),
             ..Inquiries::default()
         };
-        let report = run.report_from(assessed, inquiries);
+        let mut report = run.report_from(assessed, inquiries);
+        if is_shown {
+            report.tested = crate::experiment::tested(plan);
+        }
         Reported { report, judges: run.judges, trouble }
     }
 }

@@ -352,7 +352,8 @@ fn a_stop_at_a_limit_keeps_its_report_and_proves_nothing() {
         .edited("replication.go", "if node.role == leader {", &format!("{work}\nif node.role == leader {{"))
         .with_scenario(load);
 
-    let stop = ["rules held", "stopped at a limit", "in Node.Submit", "go:raft --set rate=20"];
+    let stop =
+        ["rules held", "stopped at a limit", "in Node.Submit", "a loop without", "go:raft --set rate=20"];
     assert_says(&project.with_package("run s.ron"), 4, &stop);
     assert_says(&project.with_package("run s.ron --set rate=20"), 0, &[]);
 

@@ -58,7 +58,7 @@ pub enum ElectionReason {
     ColdStart,
     /// The old one went down, or a lasting fault kept it from its quorum.
     Failure,
-    /// The old one gave way at an operator's request.
+    /// The old one handed over, or an operator took it out.
     Planned,
     /// The old one was healthy, or its trouble was brief.
     Needless,

@@ -40,11 +40,11 @@ pub struct Limit {
     pub at: Time,
     /// What exceeded it, as a sentence without its full stop.
     pub what: String,
-    /// How the scenario should stay below it.
+    /// What to try, unless the software is in a loop.
     pub way_out: BelowLimit,
 }
 
-/// A change with which a scenario should stay below a limit. Its text is the option of `squall run`.
+/// A change that gives the nodes less work. Its text is the option of `squall run`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BelowLimit {
     /// The clients begin only this many operations a second.

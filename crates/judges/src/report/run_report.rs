@@ -187,6 +187,9 @@ pub struct Report {
     pub coverage: Option<Reached>,
     /// Each node's state over time. The program tracks it only for pictures.
     pub timeline: Option<Timelines>,
+    /// The parameters with the load, each fault and the goal, as names and lines. Only `squall run` words
+    /// them, for a report that it shows.
+    pub tested: Vec<(&'static str, Vec<String>)>,
 }
 
 /// The parts of a report that the judges can't tell. Each takes an observer of its own or a further run.
@@ -373,6 +376,7 @@ impl Report {
             seed: plan.seed,
             implementation: plan.cluster.implementation,
             parameters: parameters::of(plan),
+            tested: Vec::new(),
             traceback: judges.traceback.clone(),
             has_early_acknowledgement: judges.has_early_acknowledgement(),
             hidden: judges.hidden(),

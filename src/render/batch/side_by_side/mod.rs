@@ -3,7 +3,7 @@
 mod pairwise;
 mod varied;
 
-use super::sweep::{SweepReport, sentence};
+use super::sweep::{SweepReport, opening};
 use crate::experiment::batch::failures::FailureGroups;
 use crate::experiment::batch::intervals::Average;
 use crate::experiment::batch::series::Series;
@@ -13,13 +13,14 @@ use crate::experiment::metric::{
     UNFINISHED_FAILOVERS,
 };
 use crate::experiment::ranking::{
-    Combination, Lineup, PairRanking, Setup, Sweep, SweepConclusion, are_variants, has_enough_seeds, lineup,
-    rank_pair, rank_sweep,
+    Combination, Lineup, PairRanking, Setup, Sweep, are_variants, has_enough_seeds, lineup, rank_pair,
 };
 use crate::experiment::verdict::Allowance;
-use crate::experiment::{Comparison, Metric, ServedLoad, Trials, Yardstick};
+use crate::experiment::{Comparison, Metric, ServedLoad, Tested, Trials, Yardstick};
+use crate::render::code_spans::as_code;
 use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page, TITLE};
+use crate::render::tested;
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::Effect;
@@ -67,16 +68,17 @@ struct Row {
     setup: Setup,
     estimated_capacity: Option<u64>,
     served_load: ServedLoad,
+    /// Its settings and its seeds.
+    tested: Tested,
+    /// The command that repeats its runs.
+    replay: String,
 }
 
 impl Row {
     /// What the ranking takes of it, as one of these `sides`.
     fn combination(&self, sides: &[&Trials]) -> Combination {
-        let mut combination = Combination::of_runs(&self.trials, sides, self.setup.clone());
-        if self.trials.failed() > 0 && !self.has_failed {
-            combination.meets_goal = combination.meets_goal.map(|_| true);
-        }
-        combination
+        Combination::of_runs(&self.trials, sides, self.setup.clone())
+            .allowing(self.trials.failed() > 0 && !self.has_failed)
     }
 
     /// How it ranks against the `first` scenario, and how its figures differ.
@@ -169,6 +171,8 @@ impl SideBySide {
             (row.changes, row.load) = (changes(first, plan), batch.load());
             row.is_unrelated = !are_variants(first, plan);
             row.safety = batch.safety();
+            row.tested = batch.tested.iter().cloned().chain([tested::seeds(batch.seeds.clone())]).collect();
+            row.replay = batch.replay();
             row.has_failed = !batch.total().passes();
             row.allowance = batch.outcomes.allowance;
             row.trials.judge_together();
@@ -226,22 +230,27 @@ impl SideBySide {
         page.text
     }
 
-    /// The sentences with which every comparison opens: which scenarios meet the goal, which is best, and
-    /// which is the smallest; or which loads are served. Two without a goal need only their ranking.
+    /// The [`opening`]. Two scenarios without a goal need only their ranking.
     fn opening(&self) -> Option<String> {
         let sides = Vec::from_iter(self.rows.iter().map(|row| &row.trials));
-        let named = |row: &Row| Combination { values: vec![row.name.clone()], ..row.combination(&sides) };
-        let sweep = Sweep::new(vec![String::new()], self.rows.iter().map(named).collect());
+        let sweep =
+            Sweep::of_named("scenario", self.rows.iter().map(|row| (&*row.name, row.combination(&sides))));
 
-        let has_choice = sides.len() > 2 || sweep.combinations.iter().any(|one| one.meets_goal.is_some());
-        let opens = |conclusion: &&SweepConclusion| match conclusion {
-            SweepConclusion::Choice(_) | SweepConclusion::Smallest(_) => has_choice,
-            SweepConclusion::Loads { .. } => true,
-            _ => false,
-        };
-        let conclusions = rank_sweep(&sweep);
-        let sentences = Vec::from_iter(conclusions.iter().filter(opens).map(|it| sentence(it, &sweep)));
-        (!sentences.is_empty()).then(|| sentences.join(" "))
+        let has_goal = sweep.combinations.iter().any(|one| one.meets_goal.is_some());
+        let is_about_load = self.rows.iter().any(|row| row.setup.differs_only_in_load(&self.rows[0].setup));
+        opening(&sweep).filter(|_| sides.len() > 2 || has_goal || is_about_load)
+    }
+
+    /// The section on what was tested, with the commands that repeat it.
+    fn show_tested(&self, page: &mut Page<'_>) {
+        let Some(first) = self.rows.first() else { return };
+        let others =
+            if self.is_varied() { "differ only in the varied fields" } else { "have the changes above" };
+        page.tested(&format!("{}; the others {others}", as_code(&first.name)), &first.tested, Vec::new());
+        page.terms();
+        for row in &self.rows {
+            page.copyable(&format!("repeat {}", row.name), &row.replay);
+        }
     }
 
     /// Unsafe runs pass if their scenario expects or waives that, and no metric shows it.

@@ -152,6 +152,7 @@ impl PairwiseReport<'_> {
 
         let blocks = blocks(NO_KINDS, |page| {
             self.fill(page, usize::MAX, self.variants.len() > 1);
+            self.all.show_tested(page);
             self.all.table(page);
         });
         match &self.variants[..] {

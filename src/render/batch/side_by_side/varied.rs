@@ -49,7 +49,7 @@ impl SideBySide {
             page.yardstick(self.yardstick);
             report.add_plots(page);
             self.checks(page, usize::MAX);
-            page.copyable("the scenario", &self.scenario);
+            self.show_tested(page);
         });
         (format!("The effect of {}", report.sweep.fields.join(" and ")), blocks)
     }

@@ -13,7 +13,7 @@ const NAMED: usize = 3;
 
 const MEETS_GOAL: [&str; 2] = ["meets the goal", "meet the goal"];
 
-pub(crate) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
+pub(super) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
     let name = |combination: usize| label(sweep, combination, |_| true);
     let names = |all: &[usize]| enumerated(all.iter().copied().map(name).collect());
 
@@ -72,8 +72,7 @@ fn answer(Choice { among, fit, best }: &Choice, sweep: &Sweep) -> String {
     let are_best = |best: &[usize]| clause(best, ["is best", "are best"]);
 
     let [singular, plural] = demands(among.iter().map(|&one| &sweep[one]), sweep.checked);
-    let are_scenarios = sweep.fields == [""];
-    let noun = if are_scenarios { "scenario" } else { "value" };
+    let noun = sweep.noun;
     let opening = match (fit.len(), among.len()) {
         _ if singular.is_empty() => None,
         (0, _) => Some(format!("no {noun} {singular}")),
@@ -83,7 +82,7 @@ fn answer(Choice { among, fit, best }: &Choice, sweep: &Sweep) -> String {
     };
     let text = match (opening, best.as_deref()) {
         (None, Some(best @ [_, ..])) => are_best(best),
-        (None, _) if are_scenarios => "no clear difference in service between the scenarios".into(),
+        (None, _) if sweep.fields == [""] => format!("no clear difference in service between the {noun}s"),
         (None, _) => {
             let fields =
                 (0..sweep.fields.len()).filter(|field| varies(*field)).map(|field| &*sweep.fields[field]);

@@ -8,8 +8,6 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use conclusion::sentence;
-
 use crate::experiment::Metric;
 use crate::experiment::metric::{
     BUSY, CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILED_RUNS, FAILOVER, FIRST_ELECTION,
@@ -19,8 +17,10 @@ use crate::experiment::metric::{
 use crate::experiment::ranking::{
     Combination, SWEPT_METRICS, Sweep, SweepConclusion, differing_metrics, rank_sweep,
 };
+use crate::render::code_spans::as_code;
 use crate::render::page::{Page, TITLE};
 use anstyle::Style;
+use conclusion::sentence;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 use serde_json::json;
@@ -145,12 +145,22 @@ pub(crate) fn sentences(sweep: &Sweep) -> Vec<String> {
     rank_sweep(sweep).iter().map(|conclusion| sentence(conclusion, sweep)).collect()
 }
 
+/// The sentences with which every comparison opens: which sides meet the goal, which is best, and which is
+/// the smallest; or which loads are served. None if the runs are too few to say any of that.
+pub(crate) fn opening(sweep: &Sweep) -> Option<String> {
+    use SweepConclusion::{Choice, Loads, Smallest};
+    let answers =
+        rank_sweep(sweep).into_iter().filter(|it| matches!(it, Choice(_) | Smallest(_) | Loads { .. }));
+    let sentences = Vec::from_iter(answers.map(|answer| sentence(&answer, sweep)));
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
 /// The values of a combination in the chosen fields, such as `voters=3, rate=100`. A field without a name
-/// holds the names of scenarios.
+/// holds names, which are quoted: a scenario may be called `none`.
 fn label(sweep: &Sweep, combination: usize, is_chosen: impl Fn(usize) -> bool) -> String {
     let chosen = (0..sweep.fields.len()).filter(|field| is_chosen(*field));
     let assignment = |field: usize| match (&*sweep.fields[field], &sweep[combination].values[field]) {
-        ("", scenario) => scenario.clone(),
+        ("", name) => as_code(name),
         (name, value) => format!("{name}={value}"),
     };
     Vec::from_iter(chosen.map(assignment)).join(", ")

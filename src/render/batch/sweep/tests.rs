@@ -298,3 +298,18 @@ fn a_field_without_effect_is_named_unless_it_has_one_value_or_the_sweep_is_large
     refused.combinations[3].setup.refused = etcd_refusal();
     assert!(!is_named(refused));
 }
+
+#[test]
+fn runs_without_a_failover_do_not_shorten_the_mean_and_are_counted() {
+    let mut sweep =
+        table([FAILOVER, UNFINISHED_FAILOVERS], &[("rare", [200.0, 0.0]), ("usual", [200.0, 0.0])]);
+    let (_, failovers) = &mut sweep.combinations[0].columns[0];
+    failovers[1..].fill(None);
+    let rare = format!("200ms in 1 of {} runs", failovers.len());
+    assert!(text(&sweep).contains(&rare), "{}", text(&sweep));
+
+    let mut page = Page::new(&FILED);
+    SweepReport::new(String::new(), sweep).fill(&mut page, usize::MAX);
+    let row = page.text.lines().find(|line| line.trim_start().starts_with("rare"));
+    assert!(row.is_some_and(|row| row.ends_with("200ms in 1")), "{}", page.text);
+}
