@@ -92,7 +92,7 @@ acts! {
     Rejected = "messages_rejected", "invalid message", "rejected";
     /// A corrupted or forged message passed all checks.
     Believed = "messages_believed", "invalid message", "accepted";
-    Denied = "messages_denied", "forbidden message", "rejected";
+    Denied = "messages_denied", "message", "rejected for a wrong cluster id, sender or request type";
     /// A node had a blank disk, and a silent stand-in took the place of its software.
     KeptSilent = "starts_withheld", "start", "withheld";
 }
