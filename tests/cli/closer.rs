@@ -15,7 +15,10 @@ fn a_run_can_end_early() {
     exits(&output, 4);
     assert!(stdout(&output).contains("virtual time      6.5s:"), "{}", stdout(&output));
     let whole = stdout(&squall(["run", CRASH, "--full"]));
-    assert_eq!(stdout(&squall(["run", CRASH, "--until", "20s", "--full"])), whole);
+    assert_eq!(
+        stdout(&squall(["run", CRASH, "--until", "20s", "--full"])).replace(" --until 20s", ""),
+        whole
+    );
     assert_ne!(digest(&stdout(&output)), digest(&whole));
     for option in ["--until", "--at"] {
         let output = squall(["run", CRASH, option, "21s"]);

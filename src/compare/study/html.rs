@@ -221,7 +221,7 @@ mod tests {
                 "some trials did not finish: {sizes:?}"
             );
             assert_eq!(page.contains("more pictures are left out"), sizes == [30, 2]);
-            assert_eq!(page.matches("<table>").count(), 7, "a table for each quantity");
+            assert_eq!(page.matches("<table>").count(), 8, "one for each quantity, and the settings");
         }
     }
 

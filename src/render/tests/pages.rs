@@ -198,7 +198,7 @@ fn all_forms_show_the_same_figures() {
     }
     let verdict = format!("**Verdict: {}**, digest `{}`", report.verdict, report.digest);
     assert!(markdown.contains(&verdict));
-    for (parameter, value) in &report.parameters {
-        assert!(markdown.contains(parameter) && page.contains(parameter) && page.contains(value.as_str()));
+    for part in report.parameters.iter().flat_map(|(_, value)| value.split("; ")) {
+        assert!(markdown.contains(part) && page.contains(part), "{part}");
     }
 }

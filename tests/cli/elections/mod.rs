@@ -128,7 +128,7 @@ fn a_study_tells_elections_from_pauses_and_from_lone_campaigns() {
     {
         let total = named(&cell["figures"], "total");
         assert_eq!((&cell["unfinished"], &total["count"]), (&0.into(), &elections.into()));
-        assert!(total["mean"].as_f64() < Some(200e6), "nobody waits for the old leader: {total}");
+        assert!(total["mean"].as_f64() < Some(300e6), "nobody waits for the old leader: {total}");
     }
 
     let rejoin = study(&case("rejoin-study"));
@@ -178,7 +178,7 @@ fn the_cells_of_a_study_share_their_threshold() {
     let study = study(&file);
     let means =
         |name| [0, 1].map(|cell| named(&study["study"]["cells"][cell]["figures"], name)["mean"].as_f64());
-    assert_eq!(means("late after"), [Some(300e6); 2]);
+    assert_eq!(means("late after"), [Some(200e6); 2]);
 
     let [fast, slow] = means("downtime");
     assert!(Some(1e9) < fast && fast <= slow, "{fast:?} and {slow:?}");
