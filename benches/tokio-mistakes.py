@@ -58,6 +58,10 @@ def plant(edits, folder):
     manifest = folder / "Cargo.toml"
     manifest.write_text(manifest.read_text().replace('"../..', f'"{ROOT}'))
 
+    # Under the example's name, Cargo would take the copy's build for that of the example.
+    for file in (manifest, folder / "Cargo.lock"):
+        replace_once(file, 'name = "tokio-raft"', 'name = "tokio-raft-mistaken"')
+
     replace_once(folder / "src/simulate.rs", 'fuzz("default", 0..1000)', 'jobs(1).fuzz("default", 0..1_000_000)')
     for name, old, new in edits:
         replace_once(folder / "src/server" / name, old, new)
