@@ -158,9 +158,11 @@ impl Yardstick {
     pub(crate) fn words(self) -> String {
         match self.late_after() {
             Some(threshold) => {
-                format!("On all sides, operations are late after {threshold}. The cold start counts apart.")
+                format!(
+                    "Operations are late after {threshold}, which can make an outage. The cold start is left out."
+                )
             }
-            None => "On all sides, the cold start counts apart.".into(),
+            None => "The cold start is left out.".into(),
         }
     }
 }

@@ -159,7 +159,7 @@ impl Table {
         let meaning = "share of the time since the first operation, without outages and missed deadlines";
         self.add("time with service", share(clients.share_of_time()), meaning);
         if let Some(wait) = clients.mean_wait {
-            self.add("mean wait", short(wait), "until a success; failed operations count too");
+            self.add("mean wait", short(wait), "until an operation succeeds, or else its client's next one");
         }
         self.add("downtime", short(clients.downtime), &format!("in {}", counted(clients.outages, "outage")));
         if clients.outages > 1 {
@@ -175,7 +175,7 @@ impl Table {
             {
                 let meaning = match latency {
                     Some(_) => format!("{rank} % of all operations succeeded within this time"),
-                    None => format!("over {} % failed, or could not begin while one failed", 100 - rank),
+                    None => format!("none, since over {} % failed or were held up by a failure", 100 - rank),
                 };
                 self.add(&format!("client latency p{rank}"), latency.map_or("-".into(), short), &meaning);
             }
@@ -209,7 +209,11 @@ impl Table {
         self.count("entries committed", counters.entries_committed, "highest index known to be committed");
         let rejected = counters.client_frames_rejected.by_reason();
         if let Some(why) = occurred(&rejected) {
-            self.count("client messages rejected", total(&rejected), &format!("to or from clients; {why}"));
+            self.count(
+                "client messages rejected",
+                total(&rejected),
+                &format!("to or from clients, such as replies that came too late; {why}"),
+            );
         }
     }
 
@@ -242,7 +246,7 @@ impl Table {
         self.count("requests refused", counters.requests_refused, &meaning);
         let commands = counters.requests_acknowledged + counters.floods.acknowledged;
         let floods = if counters.floods.acknowledged > 0 { ", including those of floods" } else { "" };
-        let meaning = format!("messages delivered for each acknowledged request{floods}");
+        let meaning = format!("messages between nodes for each operation that was done{floods}");
         self.add("messages per command", ratio(counters.frames_delivered, commands), &meaning);
         let each = ratio(counters.requests_sent, report.service.done);
         let meaning = format!("by clients; {each} for each completed operation");
@@ -351,12 +355,12 @@ impl Table {
             if let Some(waited) = lane.waited {
                 let [mean, p99, max] = [waited.mean, waited.p99, waited.max].map(short_ns);
                 let meaning = format!(
-                    "mean time from a message's arrival until its processing began; p99 {p99}, max {max}"
+                    "mean time that messages from {senders} waited in a node's inbox; p99 {p99}, max {max}"
                 );
                 self.add(&format!("inbox wait of {senders}"), mean, &meaning);
             }
-            let meaning = "messages dropped because the inbox was full";
-            self.count(&format!("inbox drops of {senders}"), lane.dropped, meaning);
+            let meaning = format!("messages from {senders} dropped because a node's inbox was full");
+            self.count(&format!("inbox drops of {senders}"), lane.dropped, &meaning);
         }
         let meaning =
             "requests rejected at once because the inbox was full, as busy or with the leader's address";

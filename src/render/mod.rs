@@ -27,6 +27,7 @@ pub(crate) mod run_page;
 pub(crate) mod service_json;
 mod strip;
 mod terminal;
+mod terms;
 pub(crate) mod tested;
 #[cfg(test)]
 pub(crate) mod tests;

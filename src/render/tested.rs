@@ -18,10 +18,14 @@ const LABELS: [(&str, &str); 8] = [
 ];
 
 /// The terms that all reports use.
-const TERMS: [&str; 3] = [
-    "All times are simulated, and delays are one way. The nodes are named n1, n2 and so on.",
-    "A seed fixes all random choices of a run. The digest is a hash that shows whether a repeat was exact.",
-    "An outage is a time in which clients asked and were not served. Downtime is the sum of outages.",
+const TERMS: [&str; 4] = [
+    "All times are simulated, and delays are one way. Nodes are named n1, n2 and so on, and clients c1, c2. n1>n2 \
+     is the link from n1 to n2.",
+    "A seed fixes all random choices of a run. Seeds 0..10 are 0 to 9.",
+    "An outage is a time of over 150ms in which clients asked and none was served, or no write. Downtime is the \
+     sum of outages. Operations that wait through an outage may still succeed.",
+    "Time with service lacks the outages, or the mean time in which single clients failed or missed their deadline \
+     (1s unless stated), if that is longer.",
 ];
 
 impl Page<'_> {
@@ -40,6 +44,7 @@ impl Page<'_> {
         };
         let widest = settings.iter().map(|(name, _)| label(name).len()).max().unwrap_or(0);
 
+        let legend = super::terms::legend(&settings);
         let mut grid = Grid { names: &["setting", "value"], ..Grid::default() };
         for (name, mut lines) in settings {
             if name == "clients" {
@@ -50,6 +55,7 @@ impl Page<'_> {
             }
         }
         self.grid(grid);
+        self.legend(&legend);
     }
 
     /// The legend that follows the section.

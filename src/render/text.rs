@@ -202,6 +202,7 @@ impl Page<'_> {
         let settings = if report.tested.is_empty() { &parameters } else { &report.tested };
         self.tested("", settings, vec![seed, ("virtual time", vec![time])]);
         self.terms();
+        self.legend(&["The digest is a hash of all events. It shows whether a repeat was exact."]);
     }
 
     fn checks(&mut self, report: &Report) {

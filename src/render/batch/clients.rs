@@ -92,7 +92,9 @@ impl Groups {
         ]);
         if self.runs_with_singles > 0 {
             let runs = counted(self.runs_with_singles, "run");
-            let note = format!("Single clients were cut off in {runs}. The last row shows the worst case.");
+            let note = format!(
+                "In {runs} a single client waited far longer than the others. The last row shows the worst."
+            );
             page.paragraph(&note, FAINT);
         }
     }

@@ -40,7 +40,7 @@ impl Batch {
     /// The rows for which there is `room`. Faults and defences are cut to `most` each. Only a terminal
     /// `has_histogram`, which is drawn with characters.
     pub(super) fn events(&self, room: Room, most: usize, has_histogram: bool) -> Grid {
-        let mut rows = self.downtime_rows();
+        let mut rows = self.downtime_rows(CAUSES);
         rows.extend(self.election_and_replication_rows(has_histogram));
         rows.extend(self.leaderless_line().map(|line| (Room::Ample, "no leader", line)));
         let effects = effect_rows(&self.effects, most, most);
@@ -58,7 +58,7 @@ impl Batch {
 
     /// The section on the causes of downtime, and on what faults and defences did.
     pub(super) fn show_faults(&self, page: &mut Page<'_>) {
-        let downtime = self.downtime_rows().into_iter().map(|(_, label, text)| (label, text));
+        let downtime = self.downtime_rows(LISTED).into_iter().map(|(_, label, text)| (label, text));
         let mut grid = Grid::default();
         for (label, text) in downtime.chain(effect_rows(&self.effects, LISTED, LISTED)) {
             grid.faint_first(vec![label.into(), text]);
@@ -83,7 +83,7 @@ impl Batch {
     }
 
     /// The main causes of downtime, and the reason for the greatest in one of the runs.
-    fn downtime_rows(&self) -> Vec<(Room, &'static str, String)> {
+    fn downtime_rows(&self, most: usize) -> Vec<(Room, &'static str, String)> {
         let causes = self.downtime.by_time();
         let share = |cause: &&DowntimeCause| {
             let share = percent(cause.time.as_secs_f64() / self.downtime.total.as_secs_f64());
@@ -96,7 +96,7 @@ impl Batch {
         };
 
         let mut rows = Vec::new();
-        for (place, cause) in causes.iter().take(CAUSES).enumerate() {
+        for (place, cause) in causes.iter().take(most).enumerate() {
             if place == 0 {
                 let example = format!("for example, with seed {}, {}", cause.longest.seed, cause.longest.why);
                 rows.extend([(Room::None, "downtime", share(cause)), (Room::Some, "", example)]);

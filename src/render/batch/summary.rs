@@ -85,6 +85,10 @@ impl Batch {
         self.show_allowance(&mut page);
         if let Some(first) = &self.first {
             page.gap();
+            if !brief {
+                page.paragraph("The whole report of the first run that failed follows.", FAINT);
+                page.gap();
+            }
             page.text += &report(first, form);
         }
         page.text
@@ -135,7 +139,7 @@ impl Batch {
                 format!("no failure in {seeds}: at most {} of seeds fail (95 % confidence)", at_most(share))
             }
             FailureRate::Within(Interval { low, high }) => format!(
-                "{failed} of {seeds} failed: {} to {} of seeds fail (95 % confidence)",
+                "{failed} of {seeds} failed, so {} to {} of all possible seeds fail (95 % confidence)",
                 percent(low),
                 percent(high)
             ),
@@ -235,7 +239,7 @@ impl Batch {
         page.legend(&[
             format!(
                 "too few: there is too little data for an interval. A mean needs {FEWEST} runs. A percentile needs \
-                 20 runs with such a period, and ten longer periods. A median needs 10 runs if none has several."
+                 10 to 20 runs, and ten periods that are longer than it."
             ),
         ]);
     }
@@ -255,7 +259,7 @@ impl Batch {
         page.grid(grid);
         page.legend(&elections::causes_legend(self.causes.keys().copied()));
         page.legend(&[
-            "time: the sum over all runs. share: its part of all time without a leader.",
+            "time: the sum over all runs. share: its part of all time without a leader. A period may have several causes.",
             "periods: how many periods without a leader had this as their main cause.",
             "runs: how many runs lost any time to this cause.",
             "`squall explain` shows the evidence for one run.",

@@ -58,7 +58,7 @@ impl Page<'_> {
             return;
         }
 
-        self.heading("Phases", "periods without a leader, or in which the leader served nobody");
+        self.heading("Phases", "what the cluster did in outages, and each time without a leader");
         let shown = longest(&report.outages, SPANS, |outage| outage.length, |outage| outage.place);
         let rows = shown.iter().map(|outage| {
             let leader = outage.leader.map_or("none".into(), |leader| leader.to_string());
@@ -72,7 +72,7 @@ impl Page<'_> {
             return;
         }
         let all = counted(report.slow_periods.len() as u64, "period");
-        self.heading("Slow periods", &format!("{all} in which operations failed under a working leader"));
+        self.heading("Slow periods", &format!("{all} outside outages in which some operations failed"));
         let shown = longest(&report.slow_periods, SPANS, |it| it.length(), |it| it.from);
         let rows = shown.iter().map(|it| {
             ([moment(it.from), short(it.length()), count(it.failed)], it.blame.fault_names(), &*it.why)

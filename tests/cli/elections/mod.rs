@@ -236,7 +236,6 @@ fn the_removal_of_a_leader_is_planned_in_every_system() {
 #[test]
 #[ignore = "slow"]
 fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
-    // By its own latency this cluster overlooks most of its pauses.
     let text = text_of("stall-slow-disk").replace(r#""12s", for: "450ms", do: Pause"#, r#""12s", do: Crash"#);
     let (_folder, file) = written(text.replace("expect:", "//"));
     let compared = |remedy: &Value, side: &str| {
@@ -249,8 +248,8 @@ fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
     assert_eq!(best["runs"]["outages_ns"], compared(best, "new"));
     assert_eq!(best["assessment"]["gain"]["downtime_ns"][1], compared(&best["assessment"], "new"));
 
-    assert_says(&printed(&["explain", &file]), &["an answer after 500ms is late"]);
-    assert_says(&printed(&["advise", &file, "--stalls", "0", "--seeds", "0..10"]), &["late after 500ms"]);
+    assert_says(&printed(&["explain", &file]), &["an answer after 200ms is late"]);
+    assert_says(&printed(&["advise", &file, "--stalls", "0", "--seeds", "0..10"]), &["late after 200ms"]);
 }
 
 #[test]
