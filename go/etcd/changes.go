@@ -13,6 +13,9 @@ import (
 // New voters have this many election timeouts to catch up.
 const catchUpTimeouts = 20
 
+// An explicit joint configuration is kept for up to this many election timeouts. After six, Squall would take the cluster to be at rest.
+const mostJointTimeouts = 4
+
 // A change of the members that this leader has begun. The library takes one step at a time, and leaves their order to its user.
 type change struct {
 	asked squall.Change
@@ -103,7 +106,7 @@ func (node *node) proposeEmptyChange() bool {
 // Proposes the next step of the change, if one is due, and returns whether it did.
 func (node *node) advanceChange(now time.Duration, out *squall.Effects) bool {
 	if knobs.explicitJoint && len(node.members.Outgoing) > 0 && node.isSettled() {
-		return node.proposeEmptyChange() || node.raw.ProposeConfChange(&pb.ConfChangeV2{}) == nil
+		return now >= node.jointUntil && (node.proposeEmptyChange() || node.raw.ProposeConfChange(&pb.ConfChangeV2{}) == nil)
 	}
 
 	change := node.change
@@ -118,6 +121,10 @@ func (node *node) advanceChange(now time.Duration, out *squall.Effects) bool {
 		out.Changed(change.asked, squall.CaughtUp)
 	}
 	if len(change.behind) == 0 {
+		if knobs.explicitJoint {
+			// The application leaves the joint configuration when it likes.
+			node.jointUntil = now + node.options.ElectionLeast*time.Duration(squall.Choose(mostJointTimeouts+1))
+		}
 		return node.proposeMembers(node.nextMembers(), out)
 	}
 	if now > change.deadline {

@@ -6,7 +6,7 @@ import "example.org/squall/go"
 var knobs struct {
 	readyAdvance, keptCommitIndex, zeroMessageSize, defaultApplyLimit, singleApplies bool
 	explicitJoint, emptyChanges, noTrailingEntries, repeatedReads, forgetLeader      bool
-	slowApplies, failingSends, busySnapshots                                         bool
+	slowApplies, failingSends, busySnapshots, snapshotsOfChanges                     bool
 }
 
 // What the library leaves to an application, and what may happen to one.
@@ -29,6 +29,7 @@ var knobTable = []struct {
 	{&knobs.slowApplies, "slow-applies", 0.3, "the thread that applies entries may stall"},
 	{&knobs.failingSends, "failing-sends", 0.25, "an append may fail, followed by ReportUnreachable"},
 	{&knobs.busySnapshots, "busy-snapshots", 0.2, "the snapshot may be temporarily unavailable"},
+	{&knobs.snapshotsOfChanges, "snapshots-of-changes", 0.5, "each change of members brings a snapshot"},
 }
 
 func declaredKnobs() (all []squall.Knob) {

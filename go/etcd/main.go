@@ -10,6 +10,13 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
+// The rule that the module judges, by its number. Squall has no record for a step that breaks it.
+const noIgnoredSnapshots = 0
+
+var rules = []squall.Rule{
+	noIgnoredSnapshots: {Name: "taken snapshots", Demand: "a member does not ignore its leader's snapshot"},
+}
+
 func main() {}
 
 func init() {
@@ -25,7 +32,7 @@ func init() {
 			"priorities":                        "it has no priorities",
 		},
 	}, boot)
-	squall.Declare(squall.Traits{StatesContents: true, Knobs: declaredKnobs()})
+	squall.Declare(squall.Traits{StatesContents: true, Rules: rules, Knobs: declaredKnobs()})
 	prepareProtobuf()
 }
 

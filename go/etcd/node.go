@@ -54,10 +54,12 @@ type node struct {
 	reachableUntil time.Duration
 	transfer       squall.ID
 	change         *change
-	hasStepped     bool
-	received       received
-	scratch        []squall.Entry
-	bytes          []byte
+	// An explicit joint configuration is not left before this time.
+	jointUntil time.Duration
+	hasStepped bool
+	received   received
+	scratch    []squall.Entry
+	bytes      []byte
 }
 
 type waiting struct {
@@ -226,6 +228,9 @@ func (node *node) receive(frame *squall.Receive, out *squall.Effects) {
 	}
 	node.noteRefusal(message, out)
 	node.step(message)
+	if message.GetType() == pb.MsgSnap {
+		node.checkTaken(message, out)
+	}
 	if message.GetType() == pb.MsgAppResp {
 		if progress := (*node.inside.progress)[uint64(frame.From)]; progress != nil {
 			out.Matched(frame.From, progress.Match)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"time"
 
@@ -58,7 +59,8 @@ func (all *snapshots) due(entries []*pb.Entry) (int, bool) {
 	if all.every > 0 {
 		for i, entry := range entries {
 			all.bytes += size(entry)
-			if all.bytes >= all.every && all.asked == 0 && all.write == 0 {
+			isDue := all.bytes >= all.every || knobs.snapshotsOfChanges && entry.GetType() != pb.EntryNormal
+			if isDue && all.asked == 0 && all.write == 0 {
 				return i + 1, true
 			}
 		}
@@ -126,6 +128,20 @@ func (all *snapshots) durable(node *node, write squall.Write, out *squall.Effect
 			}
 			return
 		}
+	}
+}
+
+// Checks that the library has taken the snapshot that it has just been given, if it had to.
+func (node *node) checkTaken(message *pb.Message, out *squall.Effects) {
+	snapshot := message.GetSnapshot()
+	index := snapshot.GetMetadata().GetIndex()
+	if message.GetTerm() != *node.inside.term || !names(snapshot, node.id) {
+		return
+	}
+	if *node.inside.committed >= index {
+		out.Held(noIgnoredSnapshots)
+	} else {
+		out.Broken(noIgnoredSnapshots, fmt.Sprintf("ignored the snapshot up to entry %d from n%d", index, message.GetFrom()))
 	}
 }
 

@@ -59,7 +59,15 @@ func (machine *machine) ApplyBatch(logs []*raft.Log) []any {
 		machine.apply(log)
 		machine.changed = log.Index
 	}
-	if machine.snapshotEvery > 0 && machine.bytes >= machine.snapshotEvery && !machine.isSnapshotting {
+	if machine.bytes >= machine.snapshotEvery {
+		machine.askForSnapshot()
+	}
+	return make([]any, len(logs))
+}
+
+// Asks the library for a snapshot, if the scenario has snapshots.
+func (machine *machine) askForSnapshot() {
+	if machine.snapshotEvery > 0 && !machine.isSnapshotting {
 		machine.bytes, machine.isSnapshotting = 0, true
 		go func() {
 			// The library refuses during a leadership transfer, for example. The next snapshot makes up for that.
@@ -67,7 +75,6 @@ func (machine *machine) ApplyBatch(logs []*raft.Log) []any {
 			machine.isSnapshotting = false
 		}()
 	}
-	return make([]any, len(logs))
 }
 
 // Applies the empty entries up to this index, which the library keeps from its state machine.
@@ -90,6 +97,7 @@ func (machine *machine) apply(log *raft.Log) {
 
 func (machine *machine) Restore(file io.ReadCloser) error {
 	machine.restore(readSnapshot(machine.snapshots.opened, file))
+	mishaps.machine.stall()
 	return nil
 }
 
@@ -105,6 +113,7 @@ func (machine *machine) restore(snapshot squall.Snapshot) {
 func (machine *machine) Snapshot() (raft.FSMSnapshot, error) {
 	machine.out.TakeSnapshot(machine.applied)
 	machine.taken = make(chan []byte, 1)
+	mishaps.machine.stall()
 	return contents(machine.taken), nil
 }
 
@@ -112,6 +121,7 @@ func (machine *machine) Snapshot() (raft.FSMSnapshot, error) {
 type contents <-chan []byte
 
 func (contents contents) Persist(sink raft.SnapshotSink) error {
+	defer block()()
 	_, err := sink.Write(<-contents)
 	return err
 }

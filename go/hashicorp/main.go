@@ -12,11 +12,21 @@ import "example.org/squall/go"
 const (
 	noLaterEntries = iota
 	noSkippedEntries
+	noNeedlessRefusals
+	noEndlessShutdown
+	noEndlessTransfer
+	noWrongLastEntry
+	noForgottenMembers
 )
 
 var rules = []squall.Rule{
-	noLaterEntries:   {Name: "own log", Demand: "an append has no entry of a later term than its own"},
-	noSkippedEntries: {Name: "whole log", Demand: "the state machine gets every committed command"},
+	noLaterEntries:     {Name: "own log", Demand: "an append has no entry of a later term than its own"},
+	noSkippedEntries:   {Name: "whole log", Demand: "the state machine gets every committed command"},
+	noNeedlessRefusals: {Name: "fair votes", Demand: "a vote or pre-vote is refused only for a reason"},
+	noEndlessShutdown:  {Name: "shutdown", Demand: "a shutdown waits only for the application"},
+	noEndlessTransfer:  {Name: "ended transfer", Demand: "a leadership transfer ends with its term"},
+	noWrongLastEntry:   {Name: "last entry", Demand: "a server has the entry that it takes for its last"},
+	noForgottenMembers: {Name: "stored members", Demand: "a server starts with the members on its disk"},
 }
 
 func main() {}

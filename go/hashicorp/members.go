@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"reflect"
 	"slices"
 	"strconv"
 	"time"
@@ -121,14 +120,8 @@ func (node *node) addVoter(id squall.ID, change squall.Change) error {
 	return node.raft.AddVoter(serverID(id), address(id), 0, 0).Error()
 }
 
-// The last entry for which a leader has counted a quorum; 0 for other servers. CommitIndex shows it only when the main loop is no longer
-// writing. By then other members may count, and Squall would judge the commit by their quorum.
-func decidedCommit(library *raft.Raft) uint64 {
-	commitment := reflect.ValueOf(library).Elem().FieldByName("leaderState").FieldByName("commitment")
-	if commitment.IsNil() {
-		return 0
-	}
-	return commitment.Elem().FieldByName("commitIndex").Uint()
+func (node *node) libraryMembers() squall.Members {
+	return toMembers(node.raft.GetConfiguration().Configuration())
 }
 
 func (node *node) isVoter(id squall.ID) bool { return slices.Contains(node.store.members().Voters, id) }

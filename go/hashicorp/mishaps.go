@@ -15,7 +15,7 @@ type mishap struct {
 	// The longest stall, or the quiet time after an error.
 	span       time.Duration
 	quietUntil time.Time
-	// Begins a shutdown that waits for a stall.
+	// Begins a shutdown that waits for such an occasion.
 	shutDown func()
 }
 
@@ -61,10 +61,13 @@ func (mishap *mishap) strikes() bool {
 // May let other goroutines run first, and may let time pass. Stalls take at most a quarter of the time.
 func (mishap *mishap) stall() {
 	squall.Yield()
+	defer block()()
 
 	if mishap.shutDown != nil && squall.Choose(3) > 0 {
 		mishap.shutDown()
-		time.Sleep(shutdownPatience >> squall.Choose(4))
+		if mishap.odds > 0 {
+			time.Sleep(shutdownPatience >> squall.Choose(4))
+		}
 	} else if mishap.isDue() && !mishaps.isLoneVoter {
 		length := mishap.span >> squall.Choose(5)
 		mishap.quietUntil = time.Now().Add(4 * length)
@@ -75,15 +78,12 @@ func (mishap *mishap) stall() {
 // Marks a place where the library calls the application, or is called by it.
 func yield() { mishaps.threads.stall() }
 
-// Begins a shutdown within a moment, and at a stall if there is one. That of an idle library tests little.
+// Begins a shutdown within a moment, and during a call by the library if there is one. That of an idle
+// library tests little.
 func shutDownSoon(shutDown func()) {
 	awaited := &mishaps.threads
-	if knobs.slowMachine && (!knobs.slowThreads || squall.Choose(2) == 0) {
+	if !knobs.slowThreads || squall.Choose(2) == 0 {
 		awaited = &mishaps.machine
-	}
-	if awaited.odds == 0 {
-		shutDown()
-		return
 	}
 
 	awaited.shutDown = sync.OnceFunc(func() {

@@ -20,10 +20,18 @@ type node struct {
 	store     *store
 	machine   *machine
 	transport *transport
-	// The last entry that it has found committed during a membership change: see decidedCommit.
+	// The last entry that it has found committed during a membership change: see memory.decidedCommit.
 	decided                    uint64
 	isChanging, isTransferring bool
 	readRounds                 uint64
+	memory                     memory
+	// The term of the last entry that was checked, and the rules that were reported as broken.
+	checkedTerm uint64
+	broken      []uint8
+	// The requests that the library may refuse, each with the reason if Squall has a word for it.
+	reasons map[ballot]*squall.Why
+	// Whether the library has begun to shut down, and has not ended.
+	isShuttingDown bool
 }
 
 func boot(boot squall.Boot, out *squall.Effects) (squall.Node, error) {
@@ -32,16 +40,19 @@ func boot(boot squall.Boot, out *squall.Effects) (squall.Node, error) {
 	config := newConfig(&boot)
 	store := newStore(&boot, out)
 	snapshots := newSnapshots(&boot, store, config.Logger)
-	node := &node{id: boot.ID, options: boot.Options, out: out, store: store}
+	node := &node{id: boot.ID, options: boot.Options, out: out, store: store, reasons: make(map[ballot]*squall.Why)}
 	node.machine = newMachine(&boot, snapshots)
 	if knobs.noRestoreOnStart {
 		// The library goes on after its latest snapshot, which may be later than that of the boot.
 		node.machine.restore(snapshots.latest())
 	}
-	node.transport = newTransport(&boot, out, node.noteRefusal)
+	node.transport = newTransport(&boot, out, node.reportRefusal)
 	library, err := raft.NewRaft(config, node.machine.forLibrary(), store, store, snapshots, node.transport)
 	check(err)
 	node.raft, node.machine.raft, store.raft = library, library, library
+	node.memory = newMemory(library)
+	node.checkMembers()
+	library.RegisterObserver(raft.NewObserver(nil, false, node.observe))
 	allowMishaps(&boot.Options)
 	store.reportMembers()
 	if boot.IsFirst {
@@ -104,6 +115,10 @@ func (node *node) Step(now time.Duration, input squall.Input, _ *squall.Effects)
 	case squall.Campaign:
 		node.campaign()
 	case squall.ShutDown:
+		// The library's own timer may begin a snapshot at any time, too.
+		if squall.Choose(2) == 0 {
+			node.machine.askForSnapshot()
+		}
 		shutDownSoon(node.shutDown)
 	case squall.Change:
 		go node.changeMembers(input)
@@ -114,12 +129,22 @@ func (node *node) Step(now time.Duration, input squall.Input, _ *squall.Effects)
 
 func (node *node) Settled(out *squall.Effects) {
 	node.transport.sendReplies()
+	if len(node.transport.serving) == 0 {
+		clear(node.reasons)
+	}
+	node.checkTransfer()
+	if blockingCalls == 0 {
+		node.checkLastEntry()
+		if node.isShuttingDown {
+			node.reportOnce(noEndlessShutdown, "does not return from Shutdown, though it waits for no disk, call or state machine")
+		}
+	}
 	out.Deadline = node.transport.deadline()
 	mishaps.isLoneVoter = len(node.store.members().Voters) == 1 && node.isVoter(node.id)
 
 	node.machine.applyNoOps(node.raft.AppliedIndex())
 	if node.isChanging {
-		node.decided = max(node.decided, decidedCommit(node.raft))
+		node.decided = max(node.decided, node.memory.decidedCommit())
 	}
 	// A new voter counts only after Squall has seen what was committed without it.
 	if node.decided <= max(out.Status.Commit, node.machine.applied) {
@@ -196,6 +221,9 @@ func (node *node) transfer(to squall.ID) {
 			node.out.Transferred(to, squall.Aborted)
 		}
 		node.isTransferring = false
+		if node.memory.transfers.Int() == 0 {
+			node.out.Held(noEndlessTransfer)
+		}
 	}
 }
 
@@ -205,29 +233,24 @@ func (node *node) campaign() {
 	}
 }
 
+// The number of calls by the library that wait for the disk, the network or a stall. A shutdown may wait for these, and for nothing else.
+var blockingCalls int
+
+// Counts such a call, until the function that it returns is called.
+func block() (end func()) {
+	blockingCalls++
+	return func() { blockingCalls-- }
+}
+
 // Closes the store once the library says that it has ended.
 func (node *node) shutDown() {
 	end := node.raft.Shutdown()
+	node.isShuttingDown = true
 	go func() {
 		check(end.Error())
-		node.store.isClosed = true
+		node.isShuttingDown, node.store.isClosed = false, true
+		node.out.Held(noEndlessShutdown)
 	}()
-}
-
-// Tells Squall why the library has just refused a vote. Squall has no word for a candidate that is no voter.
-func (node *node) noteRefusal(candidate squall.ID, term uint64, isPreVote bool) {
-	why := squall.LogBehind
-	switch leader := node.leader(); {
-	case !node.isVoter(candidate):
-		return
-	case leader != 0 && leader != candidate:
-		why = squall.LeaderCurrent
-	case term < node.raft.CurrentTerm():
-		why = squall.TermPast
-	case !isPreVote && node.store.votes.voteTerm == term:
-		why = squall.Voted
-	}
-	node.out.VoteRefused(candidate, isPreVote, why)
 }
 
 // Ends the server with this error, which the verdict then shows.

@@ -69,7 +69,7 @@ func (net *transport) sendReplies() {
 			net.out.Acknowledges(request.index+request.entries, 0)
 		}
 		if (request.kind == requestVote || request.kind == requestPreVote) && !reply.has(success) {
-			net.onRefusal(served.from, request.term, request.kind == requestPreVote)
+			net.onRefusal(ballot{served.from, request.term, request.kind == requestPreVote})
 		}
 		net.reply(served, reply, reply.contentFor(request))
 		return true

@@ -80,6 +80,7 @@ func (all *snapshots) Open(id string) (meta *raft.SnapshotMeta, data io.ReadClos
 func (all *snapshots) Create(
 	version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, transport raft.Transport,
 ) (raft.SnapshotSink, error) {
+	defer block()()
 	if all.store.writtenSnapshot == 0 {
 		// The store's own folder is durable, as on a server that was set up long ago.
 		folder, err := os.Open(squall.Folder)
@@ -125,8 +126,14 @@ func (sink *sink) Write(data []byte) (int, error) {
 	return sink.SnapshotSink.Write(data)
 }
 
+func (sink *sink) Cancel() error {
+	defer block()()
+	return sink.SnapshotSink.Cancel()
+}
+
 // Close reports the latest snapshot to Squall's checkers, once the library has synced this one.
 func (sink *sink) Close() error {
+	defer block()()
 	all := sink.all
 	all.closing++
 	err := sink.SnapshotSink.Close()

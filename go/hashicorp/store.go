@@ -154,7 +154,7 @@ func (store *store) StoreLogs(logs []*raft.Log) error {
 			store.out.Accepted(squall.Request(binary.LittleEndian.Uint64(log.Extensions)), log.Index, log.Term)
 		}
 	}
-	store.out.Wait(write)
+	store.wait(write)
 	for _, log := range logs {
 		store.keep(log)
 	}
@@ -178,9 +178,14 @@ func (store *store) DeleteRange(from, to uint64) error {
 		store.out.CompactTo(base)
 		store.writtenBase = base
 	}
-	store.out.Wait(store.out.Written())
+	store.wait(store.out.Written())
 	store.logs = slices.DeleteFunc(store.logs, func(log raft.Log) bool { return from <= log.Index && log.Index <= to })
 	return nil
+}
+
+func (store *store) wait(write squall.Write) {
+	defer block()()
+	store.out.Wait(write)
 }
 
 // Writes a snapshot. The disk drops a log that lacks the snapshot's last entry.
@@ -270,7 +275,7 @@ func (store *store) writeVotes(change func(*votes)) error {
 		vote = votes.candidate
 	}
 	store.writtenTerm = votes.term
-	store.out.Wait(store.out.HardState(votes.term, vote))
+	store.wait(store.out.HardState(votes.term, vote))
 	store.votes = votes
 	return nil
 }

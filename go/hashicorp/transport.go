@@ -33,14 +33,16 @@ type transport struct {
 
 	requests    chan raft.RPC
 	onHeartbeat func(raft.RPC)
-	onRefusal   func(candidate squall.ID, term uint64, isPreVote bool)
+	onRefusal   func(ballot)
+	// Whether the library is about to decide on a vote. It first calls EncodePeer, where a stall could change its reasons.
+	isDeciding bool
 	// The last entry that each follower has acknowledged, and the term for which pre-votes were asked last.
 	matched     map[squall.ID]uint64
 	preVoteTerm uint64
 	bytes       []byte
 }
 
-func newTransport(boot *squall.Boot, out *squall.Effects, onRefusal func(squall.ID, uint64, bool)) *transport {
+func newTransport(boot *squall.Boot, out *squall.Effects, onRefusal func(ballot)) *transport {
 	return &transport{
 		id:         boot.ID,
 		options:    boot.Options,
@@ -62,9 +64,10 @@ func (net *transport) SetHeartbeatHandler(handler func(raft.RPC)) { net.onHeartb
 func (net *transport) DecodePeer(peer []byte) raft.ServerAddress  { return raft.ServerAddress(peer) }
 
 func (net *transport) EncodePeer(_ raft.ServerID, peer raft.ServerAddress) []byte {
-	if knobs.slowThreads {
+	if knobs.slowThreads && !net.isDeciding {
 		yield()
 	}
+	net.isDeciding = false
 	return []byte(peer)
 }
 

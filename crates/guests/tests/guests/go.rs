@@ -365,7 +365,18 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
     let two = include_str!("../../../../go/hashicorp/unknown-voter.ron");
     std::fs::write(three, two.replace("voters: 2", "voters: 3").replace("new: 3", "new: 4")).expect("a file");
     assert_eq!(squall(&["run", three], hashicorp).0, Some(0), "it needs two voters");
-    assert_finds("go/hashicorp/endless-transfer.ron", hashicorp, "expectation failed: Progress");
+    assert_finds("go/hashicorp/endless-transfer.ron", hashicorp, "commands asked for from 5s");
+}
+
+#[test]
+fn hashicorp_is_accused_of_a_wrong_state_before_that_does_harm() {
+    for (name, rule) in [
+        ("snapshot-loop", "last entry"),
+        ("members-forgotten", "stored members"),
+        ("endless-transfer", "ended transfer"),
+    ] {
+        assert_finds(&format!("go/hashicorp/{name}.ron"), hashicorp(), &format!("Violation of {rule}"));
+    }
 }
 
 /// A copy of a scenario of HashiCorp's module, in which `cluster` begins with this field.
