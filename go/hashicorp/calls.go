@@ -47,7 +47,6 @@ func (net *transport) call(
 ) (reply *message, err error) {
 	yield()
 	defer yield()
-	defer block()()
 	connection := net.connect(nodeID(server))
 	if mishaps.calls.strikes() {
 		// The request may arrive all the same.

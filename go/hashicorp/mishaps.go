@@ -82,7 +82,7 @@ func yield() { mishaps.threads.stall() }
 // library tests little.
 func shutDownSoon(shutDown func()) {
 	awaited := &mishaps.threads
-	if !knobs.slowThreads || squall.Choose(2) == 0 {
+	if !knobs.slowThreads || knobs.slowMachine && squall.Choose(2) == 0 {
 		awaited = &mishaps.machine
 	}
 

@@ -135,7 +135,7 @@ func (node *node) Settled(out *squall.Effects) {
 	node.checkTransfer()
 	if blockingCalls == 0 {
 		node.checkLastEntry()
-		if node.isShuttingDown {
+		if node.isShuttingDown && len(node.transport.calling) == 0 {
 			node.reportOnce(noEndlessShutdown, "does not return from Shutdown, though it waits for no disk, call or state machine")
 		}
 	}
@@ -233,7 +233,7 @@ func (node *node) campaign() {
 	}
 }
 
-// The number of calls by the library that wait for the disk, the network or a stall. A shutdown may wait for these, and for nothing else.
+// The number of calls by the library that wait for the disk or a stall. A shutdown may wait only for these and for the network.
 var blockingCalls int
 
 // Counts such a call, until the function that it returns is called.
