@@ -162,12 +162,19 @@ func (node *node) Settled(out *squall.Effects) {
 	switch state := node.raft.State(); {
 	case state == raft.Leader:
 		status.Role = squall.Leader
-	case state == raft.Candidate && node.transport.preVoteTerm > status.Term:
+	case state == raft.Candidate && node.awaitsPreVotes(status.Term):
 		status.Role = squall.PreCandidate
 	case state == raft.Candidate:
 		status.Role = squall.Candidate
 	}
 	out.Status = status
+}
+
+// Whether a candidate has only asked for pre-votes. A heartbeat's goroutine may raise its term meanwhile, which is no candidacy.
+func (node *node) awaitsPreVotes(term uint64) bool {
+	net := node.transport
+	hasStood := net.voteTerm == term || node.store.votes.voteTerm == term
+	return net.preVoteTerm > term || net.preVoteTerm == term && net.heartbeatTerm == term && term > 0 && !hasStood
 }
 
 func (node *node) leader() squall.ID {

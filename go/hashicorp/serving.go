@@ -45,6 +45,7 @@ func (net *transport) serve(from squall.ID, request *message, served *served) {
 	}
 
 	if request.kind == heartbeat && !knobs.queuedHeartbeats {
+		net.heartbeatTerm = max(net.heartbeatTerm, request.term)
 		go net.onHeartbeat(rpc)
 		return
 	}

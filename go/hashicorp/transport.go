@@ -36,10 +36,11 @@ type transport struct {
 	onRefusal   func(ballot)
 	// Whether the library is about to decide on a vote. It first calls EncodePeer, where a stall could change its reasons.
 	isDeciding bool
-	// The last entry that each follower has acknowledged, and the term for which pre-votes were asked last.
-	matched     map[squall.ID]uint64
-	preVoteTerm uint64
-	bytes       []byte
+	// The last entry that each follower has acknowledged.
+	matched map[squall.ID]uint64
+	// The terms for which pre-votes and votes were asked last, and the highest of a heartbeat that bypassed the main loop.
+	preVoteTerm, voteTerm, heartbeatTerm uint64
+	bytes                                []byte
 }
 
 func newTransport(boot *squall.Boot, out *squall.Effects, onRefusal func(ballot)) *transport {
@@ -103,6 +104,7 @@ func (net *transport) appendEntries(
 
 // RequestVote gives up when the longest election is over, like RequestPreVote.
 func (net *transport) RequestVote(to raft.ServerID, _ raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
+	net.voteTerm = max(net.voteTerm, request.Term)
 	reply, err := net.call(to, 2*net.options.ElectionLeast, nil, message{
 		kind: requestVote, term: request.Term, index: request.LastLogIndex, indexTerm: request.LastLogTerm,
 		flags: flag(leadershipTransfer, request.LeadershipTransfer),
