@@ -13,7 +13,7 @@ use squall_judges::report::Assessment;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Symptom {
-    /// A node made the wrong step of this name.
+    /// A node made the wrong step of this name, or has reported that it broke its own rule of this name.
     Step(String),
     /// This harm was done, and no wrong step was seen before.
     Harm(String),
@@ -26,6 +26,11 @@ pub enum Symptom {
 /// Once logs have diverged, luck decides which of the rules about them breaks first.
 const LOST_ENTRIES: &str = "lost or conflicting entries";
 
+/// Duties and probes expect only progress. A cluster that misses it for lack of a leader has the symptom of one
+/// that misses its election, and not that of a leader that is stuck.
+const NO_PROGRESS: &str = "Progress";
+const NO_LEADER: &str = "LeaderWithin";
+
 impl Symptom {
     /// The symptom of a run that has failed with this signature.
     pub fn of(signature: &Signature, assessment: &Assessment) -> Self {
@@ -33,7 +38,12 @@ impl Symptom {
         match mistake.map(|mistake| (mistake, &mistake.what)) {
             Some((_, Wrong::Panicked { message, .. })) => Self::Panic(gist_of_panic(message)),
             Some((mistake, what)) if mistake.is_wrong_step() => Self::Step(what.name().to_owned()),
-            _ => Self::of_signature(signature),
+            _ => match Self::of_signature(signature) {
+                Self::Missed(missed) if missed == NO_PROGRESS && ends_without_leader(assessment) => {
+                    Self::Missed(NO_LEADER.to_owned())
+                }
+                symptom => symptom,
+            },
         }
     }
 
@@ -44,7 +54,8 @@ impl Symptom {
             Signature::Safety(
                 LogMatching | CommittedChain | LeaderCompleteness | DurableCommit | AcknowledgedWrites,
             ) => Self::Harm(LOST_ENTRIES.to_owned()),
-            Signature::Safety(_) | Signature::OwnRule(_) => Self::Harm(signature.to_string()),
+            Signature::Safety(_) => Self::Harm(signature.to_string()),
+            Signature::OwnRule(_) => Self::Step(signature.to_string()),
             Signature::Panicked(message) => Self::Panic(gist_of_panic(message)),
             Signature::Livelock => Self::Missed(signature.to_string()),
             Signature::Expectation(text) => Self::Missed(expectation_name(text).to_owned()),
@@ -76,6 +87,12 @@ impl Symptom {
                 | (Self::Missed(_), Self::Missed(_))
         )
     }
+}
+
+/// Whether nobody led in the last tenth of a run.
+fn ends_without_leader(assessment: &Assessment) -> bool {
+    let last_tenth = assessment.simulated.nanos() / 10 * 9;
+    assessment.leaderships.iter().all(|leadership| leadership.to.nanos() < last_tenth)
 }
 
 /// What went wrong first in a failed run of this plan, in one line.
@@ -124,6 +141,31 @@ fn without_folders(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::run::one::Run;
+
+    #[test]
+    fn missed_progress_has_the_symptom_of_a_missed_election_only_if_nobody_leads() {
+        let symptom = |fault: &str, expectation: &str| {
+            let text = format!(
+                r#"(format: 1, name: "stuck", duration: "4s", cluster: (voters: 3), clients: (count: 1),
+                faults: [(id: "it", at: "1s", do: {fault})], expect: [{expectation}])"#
+            );
+            let (plan, _) =
+                squall_language::scenario::read(&text).unwrap_or_else(|errors| panic!("{errors}"));
+            let assessment = Run::new(&plan).judge().assess();
+            Symptom::of(&Signature::of(&assessment).expect("a failure"), &assessment)
+        };
+        let (progress, election) =
+            (r#"Progress(during: Between("2s", "4s"))"#, r#"LeaderWithin(bound: "1s", after: Fault("it"))"#);
+
+        assert_eq!(symptom("Crash(Majority)", progress), symptom("Crash(All)", election));
+        assert_eq!(symptom("Starve(kind: Entries, to: All)", progress), Symptom::Missed("Progress".into()));
+    }
+
+    #[test]
+    fn a_rule_of_the_software_is_not_taken_for_the_harm_of_another_bug() {
+        assert!(!Symptom::of_signature(&Signature::OwnRule("own log".into())).is_vague());
+    }
 
     #[test]
     fn a_panic_is_known_by_its_words_and_its_file() {
