@@ -134,7 +134,11 @@ pub(crate) fn demand(drawn: &Plan, seed: u64, tested: Tested, has_coverage: bool
         }
         Ending::NoRest if may_be_disturbed(&beginning) => return None,
         Ending::NoRest => rest::demanded(beginning, &conditions),
-        Ending::Panic => beginning,
+        Ending::Panic => {
+            // The plan is no valid scenario, since its faults and storms outlast its earlier settling.
+            let failure = Failure::of(&Run::new(&beginning).judge_with(judges(&beginning)).assess())?;
+            return Some(Outcome::Missed(Box::new(cut_short::finding(&beginning, &failure, failure.at))));
+        }
     };
 
     // This run may be long, so it is made only once, with all that a finding needs.
