@@ -3,7 +3,7 @@
 
     reports/rafts/real_faults.py SQUALL_GUESTS [FIRST_SEED]
 
-It needs Go, and a squall-guests built with --all-features. It takes 24 processor minutes, on all
+It needs Go, and a squall-guests built with --all-features. It takes 20 processor minutes, on all
 cores. The findings stay in target/squall/real-faults.
 """
 
@@ -22,13 +22,13 @@ ROOT = Path(__file__).resolve().parents[2]
 REPORT = ROOT / "reports/rafts/real-faults.md"
 WORK = ROOT / "target/squall/real-faults"
 
-# Each library has a section in the report. Its runs end in time for the findings to be examined and
-# written within two minutes.
+# Each library has a section in the report. Its number of seeds takes about two processor minutes, with
+# the examination of the findings. A limit of real time would give fewer runs on a busy machine.
 LIBRARIES = {
-    "etcd": ("etcd.wasm", "110s"),
-    "HashiCorp": ("hashicorp.wasm", "95s"),
-    "raft-rs": ("RaftRs", "115s"),
-    "openraft": ("OpenRaft", "105s"),
+    "etcd": ("etcd.wasm", 2200),
+    "HashiCorp": ("hashicorp.wasm", 750),
+    "raft-rs": ("RaftRs", 10_000),
+    "openraft": ("OpenRaft", 1800),
 }
 RANGES = 3
 SEEDS_OF_RANGE = 1_000_000
@@ -43,10 +43,10 @@ class Campaign:
 
 
 def fuzz(program: Path, library: str, first: int) -> Campaign:
-    implementation, time = LIBRARIES[library]
+    implementation, runs = LIBRARIES[library]
     name = f"{library}-{first}"
-    seeds = f"{first}..{first + SEEDS_OF_RANGE}"
-    command = [str(program), "fuzz", "--implementation", implementation, "--seeds", seeds, "--for", time]
+    seeds = f"{first}..{first + runs}"
+    command = [str(program), "fuzz", "--implementation", implementation, "--seeds", seeds]
     command += ["--jobs", "1", "--quiet", "--json", "--out", name, "--save-baseline", f"{name}-known.json"]
 
     with (WORK / f"{name}.json").open("w+") as output:
@@ -120,7 +120,7 @@ def listed(numbers: list[int]) -> str:
 
 
 def prepare(program: Path) -> None:
-    """Builds the modules, and lets Squall compile them, which it does only once."""
+    """Builds the modules, and lets Squall optimise them, which it does in their second long use."""
     shutil.rmtree(WORK, ignore_errors=True)
     WORK.mkdir(parents=True)
     for name in ["etcd", "hashicorp"]:
@@ -129,8 +129,10 @@ def prepare(program: Path) -> None:
         for_module = os.environ | {"GOOS": "wasip1", "GOARCH": "wasm"}
         subprocess.run(build, cwd=ROOT / "go" / name, env=for_module, check=True)
 
-        warm_up = [str(program), "run", "leader-crash", "--implementation", module.name]
-        subprocess.run(warm_up, cwd=WORK, stdout=subprocess.DEVNULL, check=True)
+        warm_up = [str(program), "fuzz", "lean", "--implementation", module.name, "--for", "5s"]
+        warm_up += ["--jobs", "1", "--quiet", "--out", "warm-up", "--save-baseline", f"{name}-lean.json"]
+        for _ in range(2):
+            subprocess.run(warm_up, cwd=WORK, stdout=subprocess.DEVNULL, check=True)
 
 
 def main() -> None:

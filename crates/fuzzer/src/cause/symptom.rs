@@ -26,8 +26,8 @@ pub enum Symptom {
 /// Once logs have diverged, luck decides which of the rules about them breaks first.
 const LOST_ENTRIES: &str = "lost or conflicting entries";
 
-/// Duties and probes expect only progress. A cluster that misses it for lack of a leader has the symptom of one
-/// that misses its election, and not that of a leader that is stuck.
+/// Duties and probes expect only progress. A cluster that misses it for lack of a leader has the symptom of
+/// one that misses its election, and not that of a leader that is stuck.
 const NO_PROGRESS: &str = "Progress";
 const NO_LEADER: &str = "LeaderWithin";
 
