@@ -27,8 +27,8 @@ const MOST_EVENTS: u64 = 200_000;
 /// hunt depend on the machine.
 const MOST_EVENTS_OF_PROCESS: u64 = 20_000;
 
-/// A node that campaigns sooner has not waited for a timeout.
-const SHORTEST: Duration = Duration::from_millis(1);
+/// A node that campaigns sooner has not waited for a timeout, but at most for a few flushes.
+const SHORTEST: Duration = Duration::from_millis(10);
 
 /// The software that was measured. The results depend on nothing else.
 static MEASURED: Mutex<Vec<(&'static Guest, Timers)>> = Mutex::new(Vec::new());
@@ -124,5 +124,23 @@ impl Observer for Campaigns {
 
     fn is_done(&self) -> bool {
         self.waiting.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_campaign_right_after_the_start_shows_no_timeout() {
+        let (mut plan, _) = scenario::read(SCENARIO).expect("a scenario");
+        plan.network.default.loss = Rate::ONE;
+        let mut within = |least, most| {
+            plan.cluster.raft.heartbeat = Duration::from_millis(1);
+            plan.cluster.raft.election_timeout = (Duration::from_millis(least), Duration::from_millis(most));
+            first_campaigns(&plan)
+        };
+        assert_eq!(within(2, 4), None);
+        assert!(within(50, 100).is_some());
     }
 }
