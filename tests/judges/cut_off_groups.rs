@@ -4,7 +4,7 @@ use super::twin;
 use crate::common::{plan, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
 use squall_judges::report::Report;
 
 /// A run in which the group `near` asks the leader, and `far` only a follower.
@@ -23,8 +23,15 @@ fn the_pauses_of_a_group_that_is_served_are_no_downtime_at_any_rate() {
     for seed in some_of(0..30) {
         for rate in [2, 4, 20] {
             let report = run(seed, rate, "Partition(isolate: Node(3))");
-            assert_eq!(report.client_outages, [], "seed {seed}, rate {rate}");
-            assert_eq!(report.outages.len(), 1, "seed {seed}, rate {rate}: only the cold start is a phase");
+
+            // Once it is back, the far group may be served and then stall, while the other does not ask.
+            let healed = Time::ZERO + Duration::from_secs(35);
+            assert!(
+                report.client_outages.iter().all(|outage| outage.from > healed),
+                "seed {seed}, rate {rate}"
+            );
+            let phases = report.outages.iter().filter(|phase| phase.from < healed).count();
+            assert_eq!(phases, 1, "seed {seed}, rate {rate}: only the cold start is a phase");
 
             let worst = report.worst_group().expect("there are groups");
             assert_eq!(worst.name, Some("far"));

@@ -182,9 +182,9 @@ fn a_client_that_is_left_behind_gives_the_others_no_downtime() {
 
             // The first failures may fall into the slow operation of another client, which overtakes nothing.
             let others = load.latencies[1..].iter().copied().max().unwrap_or(0);
-            let is_harmless =
-                found.len() <= 1 && found.iter().all(|outage| outage.end - outage.start <= others);
-            assert!(is_harmless, "seed {seed}: {found:?}");
+            let first = load.asked.iter().find(|it| it.client == 1 && it.began >= 10_000).expect("it asks");
+            let overtaken = first.began + load.latencies[0].max(others) + others;
+            assert!(found.iter().all(|outage| outage.end <= overtaken), "seed {seed}: {found:?}");
         }
     }
     assert!(tested > 100);
