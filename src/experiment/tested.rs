@@ -1,6 +1,6 @@
 //! What the runs of a plan test, in words.
 
-use squall_core::plan::{Arrival, Plan};
+use squall_core::plan::{Arrival, Integrity, Plan};
 use squall_judges::report::parameters;
 use squall_language::scenario::write_test;
 
@@ -14,6 +14,7 @@ pub(crate) fn tested(plan: &Plan) -> Tested {
     for (name, text) in parameters::of(plan) {
         let mut lines = vec![text];
         match name {
+            "call timeout" => all.push(("message checks", vec![integrity(&plan.cluster.integrity).into()])),
             "clients" => all.extend(load(plan).map(|load| ("load", vec![load]))),
             "faults" => lines.extend(faults.iter().chain(&storms).cloned()),
             _ => {}
@@ -22,6 +23,14 @@ pub(crate) fn tested(plan: &Plan) -> Tested {
     }
     all.push(("goal", if goal.is_empty() { vec!["none beyond the safety rules".into()] } else { goal }));
     all
+}
+
+const fn integrity(integrity: &Integrity) -> &'static str {
+    match integrity {
+        Integrity::Unchecked => "none",
+        Integrity::Crc32c => "a checksum on each message",
+        Integrity::Keyed { .. } => "an authentication code on each message",
+    }
 }
 
 /// The rate of all clients together; none unless they keep to one.

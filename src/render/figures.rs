@@ -159,7 +159,11 @@ impl Table {
         let meaning = "share of the time since the first operation, without outages and missed deadlines";
         self.add("time with service", share(clients.share_of_time()), meaning);
         if let Some(wait) = clients.mean_wait {
-            self.add("mean wait", short(wait), "until an operation succeeds, or else its client's next one");
+            self.add(
+                "mean wait",
+                short(wait),
+                "until a success; after a failure, the client waits on for its next success",
+            );
         }
         self.add("downtime", short(clients.downtime), &format!("in {}", counted(clients.outages, "outage")));
         if clients.outages > 1 {

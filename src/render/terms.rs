@@ -4,7 +4,11 @@ use crate::experiment::Tested;
 use squall_language::scenario::vocabulary::vocabulary;
 
 /// The sections of the scenario language whose names occur in faults, and those of goals.
-const SECTIONS: [(&str, &[&str]); 2] = [("faults", &["Action", "Target"]), ("goal", &["Expectation"])];
+const SECTIONS: [(&str, &[&str]); 2] =
+    [("faults", &["Action", "Target"]), ("goal", &["Expectation", "Event", "Moment"])];
+
+/// Names that explain themselves.
+const PLAIN: [&str; 4] = ["Node", "Nodes", "All", "At"];
 
 /// Words of the other settings, with their meanings.
 const WORDS: [(&str, &str); 12] = [
@@ -13,13 +17,19 @@ const WORDS: [(&str, &str); 12] = [
     ("sticky", "a node that has just heard from its leader ignores requests for its vote"),
     ("announced commits", "a leader tells its followers at once what it has committed"),
     ("refused connections", "calls to a node that is down fail at once, and don't time out"),
-    ("a frame", "for each message. The number that wait is the size of a node's inbox, in messages"),
+    (
+        "a frame",
+        "the processor time for each message. \"Up to 64 wait\" means that an inbox holds 64 messages",
+    ),
     ("learner limit", "how many non-voting members may be added"),
     ("snapshot transfer", "the time to send one whole snapshot"),
     ("cas", "compare-and-set"),
     ("and that wait", "a client also backs off before it asks the next node"),
     ("sessions", "clients number their operations, so that a retried one takes effect only once"),
-    ("breakers", "a circuit breaker stops calls to a peer that keeps failing, until a probe succeeds"),
+    (
+        "breakers",
+        "a circuit breaker opens and stops calls to a failing peer. After a pause, trial calls have to succeed",
+    ),
 ];
 
 /// A line for each term in these settings.
@@ -35,9 +45,10 @@ pub(super) fn legend(settings: &Tested) -> Vec<String> {
 
         // The reference's first sentence says what a name means. The others say how to write it.
         let entries = vocabulary().filter(|it| sections.contains(&it.name)).flat_map(|it| it.entries);
-        for entry in entries.filter(|entry| has_word(&text, entry.name)) {
+        let is_used = |name: &str| !PLAIN.contains(&name) && has_word(&text, name);
+        for entry in entries.filter(|entry| is_used(entry.name)) {
             let meaning = entry.about.split(". ").next().unwrap_or_default().trim_end_matches('.');
-            legend.push(format!("`{}`: {meaning}.", entry.name));
+            legend.push(format!("`{}` in the {name}: {meaning}.", entry.name));
         }
     }
     legend
@@ -62,8 +73,8 @@ mod tests {
             ("goal", vec!["LeaderChanges(at_most: 0)".into()]),
         ];
         let legend = legend(&settings);
-        let terms = Vec::from_iter(legend.iter().filter_map(|line| line.split(':').next()));
-        assert_eq!(terms, ["sticky", "`Crash`", "`Follower`", "`LeaderChanges`"]);
-        assert!(legend[2].contains("The k-th voter"), "{}", legend[2]);
+        let terms = Vec::from_iter(legend.iter().filter_map(|line| line.split([':', ' ']).next()));
+        assert_eq!(terms, ["sticky", "`Follower`", "`Crash`", "`LeaderChanges`"]);
+        assert!(legend[1].contains("The k-th voter"), "{}", legend[1]);
     }
 }

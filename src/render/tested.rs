@@ -22,10 +22,9 @@ const TERMS: [&str; 4] = [
     "All times are simulated, and delays are one way. Nodes are named n1, n2 and so on, and clients c1, c2. n1>n2 \
      is the link from n1 to n2.",
     "A seed fixes all random choices of a run. Seeds 0..10 are 0 to 9.",
-    "An outage is a time of over 150ms in which clients asked and none was served, or no write. Downtime is the \
-     sum of outages. Operations that wait through an outage may still succeed.",
-    "Time with service lacks the outages, or the mean time in which single clients failed or missed their deadline \
-     (1s unless stated), if that is longer.",
+    "An outage is a time of over 150ms in which clients asked, and either no operation or no write succeeded. At the \
+     start of a run it takes 1s. Downtime is the sum of outages.",
+    "Time with service is the time outside outages. It is lower if single clients fail, or wait beyond a deadline.",
 ];
 
 impl Page<'_> {

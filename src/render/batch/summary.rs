@@ -236,12 +236,7 @@ impl Batch {
         page.legend(&elections::LEGEND);
 
         self.elections.show_periods(page);
-        page.legend(&[
-            format!(
-                "too few: there is too little data for an interval. A mean needs {FEWEST} runs. A percentile needs \
-                 10 to 20 runs, and ten periods that are longer than it."
-            ),
-        ]);
+        page.legend(&[format!("too few: an interval needs more runs, such as {FEWEST} for a mean.")]);
     }
 
     fn causes(&self, page: &mut Page<'_>) {
@@ -258,6 +253,12 @@ impl Batch {
         }
         page.grid(grid);
         page.legend(&elections::causes_legend(self.causes.keys().copied()));
+        if self.unfollowed.runs > 0 {
+            page.legend(&[format!(
+                "{}: a node still acted as leader, but no quorum heard from it.",
+                elections::UNFOLLOWED
+            )]);
+        }
         page.legend(&[
             "time: the sum over all runs. share: its part of all time without a leader. A period may have several causes.",
             "periods: how many periods without a leader had this as their main cause.",
