@@ -162,7 +162,7 @@ impl Table {
             self.add(
                 "mean wait",
                 short(wait),
-                "until a success; after a failure, the client waits on for its next success",
+                "from the start of an operation until its client has a success",
             );
         }
         self.add("downtime", short(clients.downtime), &format!("in {}", counted(clients.outages, "outage")));

@@ -11,18 +11,20 @@ const SECTIONS: [(&str, &[&str]); 2] =
 const PLAIN: [&str; 4] = ["Node", "Nodes", "All", "At"];
 
 /// Words of the other settings, with their meanings.
-const WORDS: [(&str, &str); 12] = [
+const WORDS: [(&str, &str); 14] = [
     ("pre-vote", "a node becomes a candidate only if it would win"),
     ("check-quorum", "a leader steps down if it hears from no majority"),
     ("sticky", "a node that has just heard from its leader ignores requests for its vote"),
     ("announced commits", "a leader tells its followers at once what it has committed"),
     ("refused connections", "calls to a node that is down fail at once, and don't time out"),
-    (
-        "a frame",
-        "the processor time for each message. \"Up to 64 wait\" means that an inbox holds 64 messages",
-    ),
+    ("a frame", "the processor time for each message. The next number is how many messages an inbox holds"),
     ("learner limit", "how many non-voting members may be added"),
     ("snapshot transfer", "the time to send one whole snapshot"),
+    ("serial calls", "a leader serves one follower at a time, and waits for its answer or the RPC timeout"),
+    (
+        "retries for an operation",
+        "a retry budget. Each operation earns that share of a retry, up to the number at once",
+    ),
     ("cas", "compare-and-set"),
     ("and that wait", "a client also backs off before it asks the next node"),
     ("sessions", "clients number their operations, so that a retried one takes effect only once"),

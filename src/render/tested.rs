@@ -18,13 +18,14 @@ const LABELS: [(&str, &str); 8] = [
 ];
 
 /// The terms that all reports use.
-const TERMS: [&str; 4] = [
+const TERMS: [&str; 5] = [
     "All times are simulated, and delays are one way. Nodes are named n1, n2 and so on, and clients c1, c2. n1>n2 \
      is the link from n1 to n2.",
     "A seed fixes all random choices of a run. Seeds 0..10 are 0 to 9.",
-    "An outage is a time of over 150ms in which clients asked, and either no operation or no write succeeded. At the \
-     start of a run it takes 1s. Downtime is the sum of outages.",
-    "Time with service is the time outside outages. It is lower if single clients fail, or wait beyond a deadline.",
+    "An outage is a time of over 150ms in which clients asked but no operation succeeded, or only reads did. A \
+     wait of under 1s for the very first leader does not count. Downtime is the sum of outages.",
+    "A client has service unless there is an outage, or its own latest operation failed or was too slow.",
+    "A run passes if it is safe and meets the goal. A goal may also demand trouble, to show that it happens.",
 ];
 
 impl Page<'_> {

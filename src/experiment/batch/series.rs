@@ -12,10 +12,7 @@ pub(crate) const SUMMARISED: [(Metric, &str); 15] = [
     (metric::TIME_WITH_SERVICE, "share of the time in which clients were served"),
     (metric::DOWNTIME, "total of all outages in a run, also at the cold start"),
     (metric::LONGEST_OUTAGE, "per run"),
-    (
-        metric::MEAN_WAIT,
-        "per run, until a success; after a failure, the client waits on for its next success",
-    ),
+    (metric::MEAN_WAIT, "per run, from the start of an operation until its client has a success"),
     (metric::THROUGHPUT, "rate of successes"),
     (metric::WORST_GROUP, "per run"),
     (metric::MEAN_LATENCY, "per run, of the operations that succeeded"),

@@ -13,7 +13,7 @@ use squall_judges::report::format::{count, counted};
 /// What a short name does not say.
 const LEGEND: [(Metric, &str); 5] = [
     (TIME_WITH_SERVICE, "In service is a share of the time."),
-    (FAILOVER, "Failover is the longest of a run; \"in 8\" means that only 8 runs had one."),
+    (FAILOVER, "Failover is the longest of a run, followed by how many runs had one if not all."),
     (SPLIT_ELECTIONS, "Split votes are the share of elections with one."),
     (TAIL_LATENCY, "Latency covers all successful reads and writes after the first election."),
     (BUSY, "Busy is the time that the busiest node works."),
