@@ -353,7 +353,8 @@ fn a_change_that_keeps_a_fault_from_happening_does_not_help() {
 fn deployment(settings: &str, fault: Option<&str>, more: &[&str]) -> Value {
     let (_folder, file) = written(settings);
     let scenario = stdout(&squall(["from", &file]));
-    let own = scenario.lines().find(|line| line.contains("faults: ")).expect("a fault");
+    let own =
+        &scenario[scenario.find("faults: ").expect("faults")..scenario.find("expect: ").expect("a goal")];
     let (_folder, file) = written(scenario.replace(own, fault.unwrap_or(own)));
     let output = squall([&["advise", &file, "--seeds", "0..10", "--json", "--quiet"], more].concat());
     exits(&output, 0);
