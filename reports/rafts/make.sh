@@ -43,13 +43,23 @@ fault partition-leader-deaf 'Partition(oneway: (from: [Rest], to: [Leader]))'
 fault partition-one-link 'Partition(cut: ["1-2"])'
 fault pause-leader 'Pause(Leader)'
 
+# Prints the overview of a comparison, without the scenarios that only Squall can express. The other tables, and the settings
+# that an implementation lacks, stay in the working folder.
+overview() {
+    awk -v lack="can't express" '
+        /^## / && ++sections > 1 { exit }
+        /^Every implementation ran/ { $0 = "[README.md](README.md) has the method, and explains the results." }
+        /^verdict, and the share/ { $0 = "Each cell has the share of operations done, and the verdict unless every run passed." }
+        { sub(/`squall /, "`squall-guests "); gsub(/\| pass, /, "| ") }
+        gsub(lack ": [^|]*", lack " ") < 5
+    ' | sed '$d'
+}
+
 # Compares the scenarios in this folder with these seeds.
 compare() {
     "${SQUALL:-squall-guests}" compare "$1/*.ron" --seeds "$2" --out "compared-$1" \
         --implementations Squall,etcd.wasm,RaftRs,hashicorp.wasm,OpenRaft,OmniPaxos > /dev/null
-    # Only the two overviews are committed. The table of each scenario stays in the working folder.
-    awk '/^## / && ++sections > 2 { exit } { sub(/`squall /, "`squall-guests "); print }' "compared-$1/comparison.md" |
-        sed '$d' > "$root/reports/rafts/$1.md"
+    overview < "compared-$1/comparison.md" > "$root/reports/rafts/$1.md"
 }
 compare faults 0..10
 compare incidents 0..5
