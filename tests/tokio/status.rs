@@ -1,6 +1,6 @@
 //! A status that has to wait, or that is read in the middle of a change of term.
 
-use crate::toy::{broken, report, sleep_ms};
+use crate::toy::{PAIR, broken, panic_in, report, sleep_ms};
 use squall::check::Verdict;
 use squall::replica::Role;
 use squall::time::Time;
@@ -100,4 +100,33 @@ fn a_status_that_waits_for_a_lock_and_a_task_counts_at_once() {
         _ => None,
     });
     assert_eq!(violation, Some(("election safety", Time::from_nanos(100_000_000))));
+}
+
+/// Tells which branches a `select!` in its status has taken.
+struct Undecided;
+
+impl Node for Undecided {
+    type Message = ();
+
+    async fn start(_: u64, _: Vec<u64>) -> Self {
+        Self
+    }
+
+    async fn submit(&self, _: String) {}
+
+    async fn status(&self) -> (impl Debug, u64) {
+        let mut branches = String::new();
+        for _ in 0..32 {
+            branches.push(tokio::select! { () = async {} => 'a', () = async {} => 'b' });
+        }
+        assert!(branches.is_empty(), "{branches}");
+        (Role::Follower, 0)
+    }
+}
+
+#[test]
+fn a_select_in_a_status_follows_the_seed() {
+    let drawn = |seed: u64| panic_in(&report(Bridge::<Undecided>::new(), &format!("seed: {seed}, {PAIR}")));
+    assert_eq!(drawn(1).message, drawn(1).message);
+    assert_ne!(drawn(1).message, drawn(2).message);
 }

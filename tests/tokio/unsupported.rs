@@ -44,6 +44,17 @@ fn a_timeout_on_the_standard_clock_is_named() {
 }
 
 #[test]
+fn real_time_does_not_catch_up_with_a_simulated_deadline() {
+    let bridge = toy! {
+        let deadline = tokio::time::Instant::now() + Duration::from_millis(1);
+        while std::time::Instant::now() < deadline.into_std() {
+            tokio::task::yield_now().await;
+        }
+    };
+    assert_refused(&report(bridge, PAIR), "`std::time::Instant`");
+}
+
+#[test]
 fn mistakes_of_an_adapter_are_named() {
     assert_refused(&report(toy! { send(2, "text") }, PAIR), "mixes `&str` and `u64`");
     assert_refused(&report(toy! { call::<String>(2, 1_u64).await; }, PAIR), "take the reply as");

@@ -17,6 +17,10 @@ use tokio::runtime::{Builder, LocalOptions, RngSeed, UnhandledPanic};
 /// Tasks that are polled this often at one instant count as a busy loop.
 const MOST_POLLS: usize = 100_000;
 
+/// Tokio's clock starts this far ahead of the standard one, about 12 days. So code that mixes the two fails
+/// alike in every run, and can't wait until real time has caught up.
+const HEAD_START: Duration = Duration::from_millis(1 << 30);
+
 /// Parts of tokio's panics that are no fault of the node, each with what the node does.
 const UNSUPPORTED: [(&str, &str); 5] = [
     ("IO is disabled", "it opens a socket\nhelp: use `squall::tokio::call` in place of your transport"),
@@ -44,7 +48,7 @@ impl From<String> for Stop {
 pub(crate) struct Runtime {
     /// `None` only while it is dropped.
     event_loop: Option<LocalEventLoop>,
-    /// Polled whenever all tasks wait. As a task it would need a second turn of the event loop in each step.
+    /// Polled whenever all tasks wait.
     observer: Pin<Box<dyn Future<Output = ()>>>,
     pub(crate) context: Rc<RefCell<Context>>,
     /// The time until tokio has to look at its timers; `None` if there are none.
@@ -94,6 +98,7 @@ impl Runtime {
     pub(crate) fn run(&mut self, elapsed: Duration, begin: impl FnOnce()) -> Result<(), Stop> {
         let _entered = Entered::new(&self.context);
         let event_loop = self.event_loop.as_mut().expect("not dropped");
+        let elapsed = elapsed + HEAD_START;
         let passed = elapsed - std::mem::replace(&mut self.elapsed, elapsed);
 
         let polls = panic::catch_unwind(AssertUnwindSafe(|| {
@@ -106,17 +111,15 @@ impl Runtime {
             }
             self.context.borrow_mut().has_run |= polls > 0;
 
-            // The observer may release a lock, or ask a task for its answer.
+            // Tokio seeds `select!` only within a tick. The observer may release a lock, or ask a task for
+            // its answer.
             loop {
-                let inside = event_loop.enter();
-                let _ = poll_once(self.observer.as_mut());
-                drop(inside);
-
+                let (woken, _) = event_loop.tick_with(MOST_POLLS, || poll_once(self.observer.as_mut()));
+                polls += woken;
                 self.next_timer = event_loop.next_sleep();
-                if polls >= MOST_POLLS || self.next_timer != Some(Duration::ZERO) {
+                if polls >= MOST_POLLS || woken == 0 && self.next_timer != Some(Duration::ZERO) {
                     return polls;
                 }
-                polls += event_loop.tick(MOST_POLLS);
             }
         }));
 

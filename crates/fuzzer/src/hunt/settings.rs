@@ -63,7 +63,7 @@ impl<'a> Hunt<'a> {
         let measured = match timers {
             Timers::Drawn | Timers::Twofold => return None,
             Timers::Unknown => {
-                "the software's election timeouts are unknown, since no node without links campaigns".into()
+                "the software's election timeouts are unknown, since a node without links does not campaign after a wait".into()
             }
             Timers::Own(_) => {
                 let usual = usual_timeout(self.profile);
