@@ -56,7 +56,7 @@ MISTAKES = {
 
 def commands_of_guide():
     """The arguments of the commands that the guide shows for the example."""
-    guide = (ROOT / "docs/guests.md").read_text()
+    guide = (ROOT / "docs/net-rpc.md").read_text()
     lines = re.findall(r"^squall (.*) --implementation go:go/netrpc/example", guide, re.MULTILINE)
     return [re.sub(r" --for \S+", "", line).split() for line in lines]
 

@@ -67,5 +67,5 @@ jobs:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - run: cargo build --release --locked --all-features -p squall
+      - run: cargo build --release --locked
       - run: .ci/digests "$PWD/target/release/squall"

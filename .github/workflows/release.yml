@@ -37,6 +37,12 @@ jobs:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component llvm-tools
+      # raft-rs needs protoc 3, and brings none for Apple silicon.
+      - if: runner.os == 'macOS'
+        run: |
+          gh release download v21.12 --repo protocolbuffers/protobuf --pattern protoc-21.12-osx-aarch_64.zip --dir "$RUNNER_TEMP"
+          unzip -q "$RUNNER_TEMP/protoc-21.12-osx-aarch_64.zip" -d "$RUNNER_TEMP/protoc"
+          echo "$RUNNER_TEMP/protoc/bin" >>"$GITHUB_PATH"
       - run: .ci/release archives
         env:
           # The oldest that Rust supports.

@@ -3,7 +3,7 @@
 use super::{exits, path, squall, stderr, stdout, without_regressions};
 use std::fs;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 fn text(path: &Path) -> &str {
     path.to_str().expect("a plain name")
@@ -75,7 +75,7 @@ fn each_scenario_is_a_case() {
 fn a_job_on_github_gets_annotations_and_a_summary() {
     let folder = tempfile::tempdir().expect("a folder");
     let (summary, out) = (folder.path().join("summary.md"), folder.path().join("out"));
-    let output = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let output = crate::common::program()
         .args(["fuzz", "canary", "--seeds", "0..3", "--quiet", "--out", text(&out)])
         .env("GITHUB_ACTIONS", "true")
         .env("GITHUB_STEP_SUMMARY", &summary)

@@ -187,14 +187,14 @@ fn the_name_of_a_trace_says_how_it_is_written() {
 #[cfg(unix)]
 #[test]
 fn an_interrupted_trace_leaves_nothing_behind() {
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
     let folder = tempfile::tempdir().expect("a folder");
     let (_kept, long) = super::written(
         r#"(format: 1, name: "long", duration: "10m", cluster: (voters: 5),
             clients: (count: 4, arrival: OpenLoop(rate: 500.0)))"#,
     );
     let trace = folder.path().join("trace.jsonl");
-    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .args(["run", &long, "--trace", trace.to_str().expect("plain")])
         .stdout(Stdio::null())
         .stderr(Stdio::null())
@@ -205,7 +205,7 @@ fn an_interrupted_trace_leaves_nothing_behind() {
         assert_eq!(child.try_wait().expect("asked"), None, "it ended before it was interrupted");
         std::thread::sleep(std::time::Duration::from_millis(5));
     }
-    let kill = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("sent");
+    let kill = crate::common::command("kill").args(["-INT", &child.id().to_string()]).status().expect("sent");
     assert!(kill.success());
     assert_eq!(child.wait().expect("it ends").code(), Some(6));
     assert_eq!(entries(), 0);

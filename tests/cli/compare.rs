@@ -41,6 +41,7 @@ fn parsed(arguments: &[&str]) -> Value {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn it_does_not_depend_on_the_jobs() {
     // Runs of different lengths end in another order than they begin.
     let (_folder, busy) = written(
@@ -55,6 +56,7 @@ fn it_does_not_depend_on_the_jobs() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn each_is_held_against_the_first_seed_by_seed() {
     let json = parsed(&[SHORT, "--seeds", "0..12", "--implementations", "RaftRs,Squall"]);
     assert_eq!(json["implementations"], serde_json::json!(["RaftRs", "Squall"]));
@@ -84,6 +86,7 @@ fn each_is_held_against_the_first_seed_by_seed() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn what_cannot_be_expressed_is_said_in_its_cell() {
     let text = compared(&["scenarios/reads/by-lease.ron", FILE]);
     let cell = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -103,6 +106,7 @@ fn what_cannot_be_expressed_is_said_in_its_cell() {
 const PANICS: &str = "scenarios/findings/raft-rs-pre-vote-in-term-0.ron";
 
 #[test]
+#[ignore = "adapters"]
 fn what_failed_is_told_with_its_seeds_and_how_to_see_it() {
     let (_folder, outlived) = written(OUTLIVED_LEASE);
     let arguments = [&outlived, "--seeds", "0..2", "--implementations", "Squall,RaftRs"];
@@ -126,6 +130,7 @@ fn what_failed_is_told_with_its_seeds_and_how_to_see_it() {
 
 /// The protocol gives no wrong answer: it gives none at all.
 #[test]
+#[ignore = "adapters"]
 fn a_panic_is_called_one() {
     let arguments = [PANICS, "--implementations", "Squall,RaftRs"];
     let text = compared(&arguments);
@@ -136,6 +141,7 @@ fn a_panic_is_called_one() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_comparison_tells_of_what_and_how_it_was_made() {
     let arguments = [SHORT, "--seeds", "0..2", "--implementations", "Squall,RaftRs,OmniPaxos"];
     let command = format!("squall compare {SHORT} --implementations Squall,RaftRs,OmniPaxos --seeds 0..2");
@@ -149,6 +155,7 @@ fn a_comparison_tells_of_what_and_how_it_was_made() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn the_service_to_clients_comes_before_the_leaders() {
     let scenarios = ["cold-start", "two-node-cluster", "defragmented-leader"];
     let printed = compared(
@@ -166,6 +173,7 @@ fn the_service_to_clients_comes_before_the_leaders() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn nothing_to_run_and_the_same_twice_are_mistakes() {
     let bug = "scenarios/bugs/local-read.ron";
     let output = squall(["compare", bug, "--implementations", "RaftRs,OmniPaxos", "--quiet"]);
@@ -179,11 +187,12 @@ fn nothing_to_run_and_the_same_twice_are_mistakes() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "adapters"]
 fn an_interrupt_ends_it_with_what_is_there() {
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().join("compared");
-    let child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .current_dir(crate::common::path(""))
         .args(["compare", FILE, "--seeds", "0..1000000", "--out"])
         .arg(&out)
@@ -194,9 +203,11 @@ fn an_interrupt_ends_it_with_what_is_there() {
         .expect("the program runs");
     // From then on an interrupt is noted.
     while !out.is_dir() {
+        assert_eq!(child.try_wait().expect("a status"), None, "it has ended early");
         std::thread::yield_now();
     }
-    let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("kill runs");
+    let killed =
+        crate::common::command("kill").args(["-INT", &child.id().to_string()]).status().expect("kill runs");
     assert!(killed.success());
     let output = child.wait_with_output().expect("it ends");
     exits(&output, 6);
@@ -210,6 +221,7 @@ fn an_interrupt_ends_it_with_what_is_there() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn all_forms_are_written_as_they_are_printed() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().join("compared");

@@ -4,7 +4,7 @@ use super::{TINY_PROFILE, commands_in, digest, exits, path, stderr, stdout};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 /// A folder with inputs for all commands.
 struct Desk(tempfile::TempDir);
@@ -24,7 +24,7 @@ impl Desk {
     }
 
     fn squall(&self, line: &str) -> Output {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.current_dir(self.0.path()).args(line.split(' ')).stdin(Stdio::null());
         command.output().expect("the program runs")
     }

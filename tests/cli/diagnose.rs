@@ -3,7 +3,6 @@
 
 use super::{exits, path, squall, stderr, stdout, written};
 use std::fs::{self, File};
-use std::process::Command;
 
 const LOGS: &str = "tests/fixtures/logs";
 
@@ -26,7 +25,7 @@ fn the_report_is_the_one_in_the_guide() {
 fn standard_input_gives_json_with_lines_that_can_be_looked_up() {
     let text = ["m1", "m2", "m3"].map(log).concat();
     let (_folder, file) = written(&text);
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut command = crate::common::program();
     command.args(["diagnose", "-", "--json"]).stdin(File::open(file).expect("written"));
     let output = command.output().expect("the program runs");
     exits(&output, 0);

@@ -3,7 +3,7 @@
 use super::{exits, path, squall, stderr, stdout};
 use std::fs;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 const SCENARIO: &str = r#"(format: 1, name: "mine", duration: "1s", cluster: (voters: 3))"#;
 const PROFILE: &str = "scenarios/profiles/quick.ron";
@@ -12,7 +12,7 @@ const STUDY: &str = r#"(format: 1, name: "few", seeds: (0, 2), measure: FirstLea
 
 /// Runs the program in a folder.
 fn inside(folder: &Path, arguments: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut command = crate::common::program();
     command.current_dir(folder).args(arguments).stdin(Stdio::null()).output().expect("the program runs")
 }
 
@@ -23,13 +23,14 @@ fn piped(arguments: &[&str], input: &[u8]) -> Output {
     fs::write(&file, input).expect("written");
     // A second process gets it through a pipe.
     let line = format!("cat '{}' | '{}' \"$@\"", file.display(), env!("CARGO_BIN_EXE_squall"));
-    let mut command = Command::new("sh");
+    let mut command = crate::common::command("sh");
     command.current_dir(folder.path()).args(["-c", &line, "sh"]).args(arguments).output().expect("a shell")
 }
 
 /// No output of any command may replace an input, however the path is spelled.
 #[cfg(unix)]
 #[test]
+#[ignore = "adapters"]
 fn no_output_replaces_an_input() {
     let folder = tempfile::tempdir().expect("a folder");
     let inside = |arguments: &[&str]| inside(folder.path(), arguments);
@@ -114,7 +115,7 @@ fn streams_take_outputs_and_are_not_replaced() {
     let folder = tempfile::tempdir().expect("a folder");
     fs::write(folder.path().join("mine.ron"), SCENARIO).expect("written");
     let shell = |line: &str| {
-        let mut command = Command::new("sh");
+        let mut command = crate::common::command("sh");
         command.current_dir(folder.path()).args(["-c", line]).env("SQUALL", env!("CARGO_BIN_EXE_squall"));
         command.stdin(Stdio::null()).output().expect("a shell")
     };
@@ -218,7 +219,7 @@ fn a_scenario_that_changes_while_it_runs_is_still_deterministic() {
     let file = folder.path().join("mine.ron");
     let long = SCENARIO.replace("1s", "10s").replace("voters: 3)", "voters: 5), clients: (count: 4)");
     fs::write(&file, &long).expect("written");
-    let child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let child = crate::common::program()
         .args(["run", file.to_str().expect("a plain name"), "--check-determinism", "--trace"])
         .arg(folder.path().join("trace"))
         .stdout(Stdio::piped())

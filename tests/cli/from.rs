@@ -615,6 +615,10 @@ fn probes_and_the_cleanup_of_dead_servers_become_automation() {
             format!("{chart}customLivenessProbe: {{httpGet: {{path: /health}}, initialDelaySeconds: 5}}"),
             "Stays(Paused, 30s) Stays(Leaderless, 30s) Stays(Starting, 35s)",
         ),
+        (
+            format!("{chart}customLivenessProbe: {{exec: {{command: [etcdctl, get, foo]}}}}"),
+            "Stays(Paused, 30s) Stays(Leaderless, 30s) Stays(Starting, 30s)",
+        ),
         (consul("min_quorum = 3"), "Stays(Down, 20s) Stays(NoMember, 1s) Stays(Learner, 5s)"),
         (consul("min_quorum = 5"), ""),
         (consul("cleanup_dead_servers = false"), ""),

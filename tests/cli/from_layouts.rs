@@ -66,6 +66,31 @@ fn a_cluster_in_two_zones_has_a_critical_site() {
 }
 
 #[test]
+fn a_cluster_without_volumes_loses_its_data_and_its_members_unless_a_tool_readmits_them() {
+    let pod = "containers: [{image: etcd}]\nvolumes: [{name: data, emptyDir: {}}]";
+    assert!(table(pod, "follower-crash", 3).contains("A member never catches up"));
+
+    let chart = |is_kept| {
+        format!("replicaCount: 3\nauth: {{rbac: {{create: false}}}}\npersistence: {{enabled: {is_kept}}}")
+    };
+    table(&chart(false), "follower-crash", 0);
+    table(&chart(false), "power-cut", 1);
+    table(&chart(true), "power-cut", 0);
+}
+
+#[test]
+fn a_hasty_cleanup_costs_vault_a_voter() {
+    let script = |threshold| {
+        format!(
+            "vault server -config=vault.hcl &\nvault operator raft autopilot set-config -cleanup-dead-servers=true \\\n\
+             -min-quorum=2 -dead-server-last-contact-threshold={threshold}"
+        )
+    };
+    table(&script("24h0m0s"), "follower-crash", 0);
+    assert!(table(&script("10"), "follower-crash", 3).contains("fewer voters"));
+}
+
+#[test]
 fn the_table_repeats_what_is_not_simulated() {
     let settings = "containers:\n- image: etcd\n  readinessProbe: {httpGet: {path: /health}}";
     let text = table(settings, "follower-crash", 0);

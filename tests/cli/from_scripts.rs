@@ -6,7 +6,6 @@ use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 const TABLE: &str = "tests/cli/from_scripts.txt";
 
@@ -145,7 +144,7 @@ fn real_values(folder: &Path) -> Vec<String> {
     let mut values = Vec::new();
     for (one, two) in [("", ""), ("", "1"), ("1", ""), ("1", "1")] {
         let search = format!("{}:/usr/bin:/bin", folder.display());
-        let mut shell = Command::new("/bin/sh");
+        let mut shell = crate::common::command("/bin/sh");
         shell.arg(folder.join("a.sh")).env_clear().envs([("PATH", &*search), ("ONE", one), ("TWO", two)]);
         let printed = stdout(&shell.output().expect("sh runs"));
         values.extend(printed.lines().filter_map(|line| line.strip_prefix("got ")).map(String::from));
@@ -160,7 +159,8 @@ fn a_timer_that_is_stated_is_the_one_that_sh_passes_on() {
     fs::write(folder.path().join("stub"), STUB).expect("written");
 
     // A file that this process has just written may still be open in another test's child, and so can't run.
-    let installed = Command::new("install").args(["stub", "etcd"]).current_dir(folder.path()).status();
+    let installed =
+        crate::common::command("install").args(["stub", "etcd"]).current_dir(folder.path()).status();
     assert!(installed.expect("install runs").success());
 
     let (mut stated, mut doubted) = (0, 0);

@@ -2,7 +2,7 @@
 
 use super::{digest, exits, path, squall, stderr, stdout, without_regressions, written};
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// In a folder of its own, so that nothing is left in the repository.
 fn fuzz(arguments: &[&str]) -> (tempfile::TempDir, std::process::Output) {
@@ -163,7 +163,7 @@ fn with_regression(text: &str) -> std::process::Output {
 
 /// Runs `squall fuzz quick` in a folder.
 fn quick_in(folder: &tempfile::TempDir) -> std::process::Output {
-    Command::new(env!("CARGO_BIN_EXE_squall"))
+    crate::common::program()
         .current_dir(folder.path())
         .args(["fuzz", "quick", "--seeds", "0..2"])
         .stdin(Stdio::null())
@@ -256,7 +256,7 @@ fn numbers_of_runs_make_sense() {
 #[test]
 fn an_interrupt_ends_it_with_a_report() {
     let folder = tempfile::tempdir().expect("a folder");
-    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .current_dir(folder.path())
         .args(["fuzz", "quick", "--for", "10m", "--json", "--junit", "cases.xml"])
         .stdin(Stdio::null())
@@ -268,7 +268,7 @@ fn an_interrupt_ends_it_with_a_report() {
     // An interrupt is noted once the first line is printed. Then the hunt gets time for some runs.
     std::io::Read::read_exact(child.stderr.as_mut().expect("a pipe"), &mut [0]).expect("a first line");
     std::thread::sleep(std::time::Duration::from_millis(200));
-    let killed = Command::new("kill")
+    let killed = crate::common::command("kill")
         .args(["-INT", &child.id().to_string(), &child.id().to_string()])
         .status()
         .expect("kill runs");

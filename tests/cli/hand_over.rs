@@ -4,7 +4,7 @@
 use super::{exits, path, stderr, stdout};
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;
-use std::process::{Command, Output};
+use std::process::Output;
 use tempfile::TempDir;
 
 const SCENARIO: &str =
@@ -29,7 +29,7 @@ fn installed() -> TempDir {
 
 fn run(folder: &TempDir, arguments: &str) -> Output {
     let input = File::open(folder.path().join("module.ron")).expect("a scenario");
-    let mut command = Command::new(folder.path().join("squall"));
+    let mut command = crate::common::command(folder.path().join("squall"));
     command.args(arguments.split(' ')).current_dir(folder.path()).env("PATH", "").stdin(input);
     command.output().expect("it runs")
 }

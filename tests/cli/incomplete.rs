@@ -3,7 +3,7 @@
 use super::{TINY_PROFILE, exits, squall_in, stderr, stdout};
 use std::fs;
 use std::path::PathBuf;
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Output, Stdio};
 use std::time::Duration;
 
 const SCENARIO: &str = r#"(format: 1, name: "mine", duration: "1s", cluster: (voters: 3),
@@ -38,7 +38,7 @@ impl Desk {
     /// Starts a long command, and waits until it has removed this earlier report.
     fn start_replacing(&self, report: &str, line: &str) -> Child {
         assert!(self.path(report).exists(), "{report}");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.current_dir(self.0.path()).args(line.split(' ')).args(["--jobs", "1"]);
         let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it runs");
 
@@ -58,11 +58,18 @@ impl Desk {
 }
 
 fn end_by(signal: &str, child: Child) -> Output {
-    assert!(Command::new("kill").args([signal, &child.id().to_string()]).status().expect("sent").success());
+    assert!(
+        crate::common::command("kill")
+            .args([signal, &child.id().to_string()])
+            .status()
+            .expect("sent")
+            .success()
+    );
     child.wait_with_output().expect("it ends")
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_killed_command_leaves_no_earlier_report_and_a_mistake_leaves_all() {
     for (command, report) in [
         ("run mine.ron", "out/mine.json"),
@@ -126,7 +133,7 @@ fn a_full_disk_leaves_no_earlier_pass_and_a_shard_can_be_retried() {
     let desk = Desk::new();
     let without_room = |line: &str| {
         let script = format!("trap '' XFSZ; ulimit -f 0; exec \"$0\" {line}");
-        let mut shell = Command::new("sh");
+        let mut shell = crate::common::command("sh");
         shell
             .current_dir(desk.0.path())
             .args(["-c", &script, env!("CARGO_BIN_EXE_squall")])

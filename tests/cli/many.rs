@@ -363,12 +363,12 @@ fn a_file_named_twice_is_refused() {
 #[test]
 fn an_interrupt_ends_runs_with_what_is_there() {
     use std::io::{BufRead, BufReader, Read};
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
     let folder = tempfile::tempdir().expect("a folder");
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
     let (reports, junit) = (name("reports"), name("cases.xml"));
     let files = ["scenarios/leader-crash.ron", "scenarios/cold-start.ron"];
-    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .current_dir(path(""))
         .args([&["run"], &files[..], &["--seeds", "0..1000000", "--json"]].concat())
         .args(["--out", &reports, "--junit", &junit])
@@ -383,7 +383,8 @@ fn an_interrupt_ends_runs_with_what_is_there() {
     while !text.contains("\"seed\"") {
         assert_ne!(told.read_line(&mut text).expect("text"), 0, "{text}");
     }
-    let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("kill runs");
+    let killed =
+        crate::common::command("kill").args(["-INT", &child.id().to_string()]).status().expect("kill runs");
     assert!(killed.success());
     told.read_to_string(&mut text).expect("text");
     let output = child.wait_with_output().expect("it ends");

@@ -66,7 +66,7 @@ use std::ffi::OsStr;
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 fn squall<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
     squall_in(&path(""), arguments)
@@ -79,7 +79,7 @@ fn without_regressions<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) 
 }
 
 fn squall_in<I: AsRef<OsStr>>(folder: &Path, arguments: impl IntoIterator<Item = I>) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_squall"))
+    common::program()
         .current_dir(folder)
         .args(arguments)
         .stdin(Stdio::null())
@@ -89,7 +89,7 @@ fn squall_in<I: AsRef<OsStr>>(folder: &Path, arguments: impl IntoIterator<Item =
 
 /// Stops the program as soon as it prints a line with `part`, and returns all that it has printed by then.
 fn printed_until(part: &str, arguments: &[&str]) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut command = common::program();
     command.current_dir(path("")).args(arguments).stdin(Stdio::null()).stdout(Stdio::piped());
     let mut child = command.stderr(Stdio::null()).spawn().expect("the program runs");
 
@@ -261,7 +261,7 @@ fn a_scenario_is_read_once_for_both_processes() {
     let (folder, name) = written(before);
     let trace = folder.path().join("trace.jsonl");
     let arguments = [OsStr::new("run"), name.as_ref(), "--check-determinism".as_ref(), "--trace".as_ref()];
-    let mut run = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut run = common::program();
     run.args(arguments).arg(&trace).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let run = run.spawn().expect("the program runs");
     // The trace is begun once the scenario was read.
@@ -358,7 +358,7 @@ fn files_that_cannot_be_written_exit_with_6_and_are_named() {
 #[test]
 fn a_full_standard_output_exits_with_6_and_a_gone_reader_does_not() {
     let run = |out: Stdio| {
-        Command::new(env!("CARGO_BIN_EXE_squall"))
+        common::program()
             .current_dir(path(""))
             .args(["run", "scenarios/cold-start.ron"])
             .stdout(out)
@@ -401,7 +401,7 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
     let (command, _) = command.split_once("```").expect("its end");
     assert_eq!(command.lines().count(), 1, "one command makes all");
     let folder = tempfile::tempdir().expect("a folder");
-    let output = Command::new("sh")
+    let output = common::command("sh")
         .args(["-c", command])
         .current_dir(path(""))
         .env("SQUALL", env!("CARGO_BIN_EXE_squall"))

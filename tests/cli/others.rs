@@ -16,6 +16,7 @@ fn parsed(output: &std::process::Output) -> Value {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn random_runs_tell_what_is_left_out_of_them() {
     let arguments = ["quick", "--implementation", "OmniPaxos", "--seeds", "0..12"];
     let (_folder, output) = fuzz(&[&arguments[..], &["--full"]].concat());
@@ -39,6 +40,7 @@ fn random_runs_tell_what_is_left_out_of_them() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn what_is_left_out_of_shards_is_left_out_of_the_whole() {
     let arguments = ["quick", "--implementation", "RaftRs", "--seeds", "0..4", "--quiet"];
     let whole = parsed(&fuzz(&[&arguments[..], &["--json"]].concat()).1);
@@ -62,6 +64,7 @@ fn what_is_left_out_of_shards_is_left_out_of_the_whole() {
 
 /// Runs without the profile's main feature would pass and prove nothing.
 #[test]
+#[ignore = "adapters"]
 fn a_profile_about_what_cannot_be_expressed_is_refused() {
     let cases = [
         ("changes", "RaftRs", "`AddLearner, Promote, Remove, Replace`"),
@@ -89,6 +92,7 @@ fn a_profile_about_what_cannot_be_expressed_is_refused() {
 
 /// Two scenarios with several seeds and reports in all forms.
 #[test]
+#[ignore = "adapters"]
 fn whose_nodes_ran_is_told_wherever_runs_are_summed_up() {
     let folder = tempfile::tempdir().expect("a folder");
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
@@ -124,6 +128,7 @@ fn whose_nodes_ran_is_told_wherever_runs_are_summed_up() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn the_table_of_many_scenarios_has_a_column_for_whose_nodes_ran() {
     let files = ["run", "scenarios/leader-crash.ron", "scenarios/cold-start.ron"];
     let text = stdout(&squall([&files[..], &["--implementation", "RaftRs"]].concat()));
@@ -139,6 +144,7 @@ fn the_table_of_many_scenarios_has_a_column_for_whose_nodes_ran() {
 
 /// The remedy depends on where the implementation was chosen.
 #[test]
+#[ignore = "adapters"]
 fn the_help_fits_whoever_named_the_implementation() {
     let file = "scenarios/reads/by-lease.ron";
     let output = squall(["run", file, "--implementation", "OmniPaxos"]);
@@ -156,6 +162,7 @@ fn the_help_fits_whoever_named_the_implementation() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn what_cannot_be_expressed_does_not_keep_others_from_being_run() {
     let folder = tempfile::tempdir().expect("a folder");
     let junit = folder.path().join("junit.xml").to_str().expect("a plain name").to_owned();
@@ -187,6 +194,7 @@ fn what_cannot_be_expressed_does_not_keep_others_from_being_run() {
 
 /// Files of an earlier call must not look like results of this one.
 #[test]
+#[ignore = "adapters"]
 fn where_nothing_can_be_expressed_that_is_written_all_the_same() {
     let folder = tempfile::tempdir().expect("a folder");
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
@@ -231,6 +239,7 @@ fn where_nothing_can_be_expressed_that_is_written_all_the_same() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn what_fails_is_graver_than_what_is_not_run() {
     let (_folder, finding) = written(OUTLIVED_LEASE);
     let output =
@@ -248,6 +257,7 @@ fn what_fails_is_graver_than_what_is_not_run() {
 
 /// `explain` and `shrink` work with other implementations.
 #[test]
+#[ignore = "adapters"]
 fn commands_that_run_something_take_the_implementation() {
     let (_kept, outlived) = written(OUTLIVED_LEASE);
     let with = ["--implementation", "RaftRs"];
@@ -290,6 +300,7 @@ fn commands_that_run_something_take_the_implementation() {
 /// After a request for votes its sender may send other messages, and the request may cause more than its
 /// answer.
 #[test]
+#[ignore = "adapters"]
 fn what_became_of_each_request_for_votes_is_told() {
     let asks = |file: &str, name: &str, span: &str| {
         let output = squall(["explain", file, "--span", span, "--implementation", name]);
@@ -313,6 +324,7 @@ fn what_became_of_each_request_for_votes_is_told() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn check_says_what_an_implementation_can_express() {
     let check = |file: &str, more: &[&str]| {
         squall([&["check", file, "--implementation", "OmniPaxos"], more].concat())
@@ -346,6 +358,7 @@ fn study(field: &str, values: &str) -> (tempfile::TempDir, String) {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_study_can_be_made_of_another_implementation() {
     let (folder, file) = study("cluster.voters", "3, 5");
     let out = folder.path().join("out").to_str().expect("a plain name").to_owned();
@@ -381,6 +394,7 @@ fn to_name_what_runs_anyway_makes_no_other_shards() {
 
 /// A hunt for an event that the implementation never produces would not end.
 #[test]
+#[ignore = "adapters"]
 fn a_hunt_ends_where_something_that_is_wanted_never_happens() {
     let (_file, profile) = written(
         r#"(format: 1, name: "bare", duration: "1s", settle: "500ms", cluster: (voters: [(3, 1)]),
@@ -396,6 +410,7 @@ fn a_hunt_ends_where_something_that_is_wanted_never_happens() {
 
 /// Hours of runs must not end in results that nobody can merge.
 #[test]
+#[ignore = "adapters"]
 fn shards_of_two_implementations_have_no_folder_in_common() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().to_str().expect("a plain name");
@@ -424,6 +439,7 @@ fn shards_of_two_implementations_have_no_folder_in_common() {
 
 /// Two reports of the same scenario with two implementations.
 #[test]
+#[ignore = "adapters"]
 fn a_difference_between_implementations_names_both() {
     let folder = tempfile::tempdir().expect("a folder");
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();

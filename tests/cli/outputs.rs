@@ -105,7 +105,7 @@ impl Desk {
     }
 
     fn command(&self, line: &str) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.current_dir(self.0.path()).args(line.split(' ')).stdin(Stdio::null());
         command
     }
@@ -393,7 +393,7 @@ fn pipes_and_streams_are_not_read() {
     let desk = Desk::new();
     let script = "echo notes > all; \"$0\" resolve mine.ron --out /dev/stdout >> all; \
                   \"$0\" resolve mine.ron --out /dev/fd/3 3>&1 | cat >> all; cat all";
-    let mut shell = Command::new("sh");
+    let mut shell = crate::common::command("sh");
     shell.current_dir(desk.path("")).args(["-c", script, env!("CARGO_BIN_EXE_squall")]);
 
     let scenario = stdout(&desk.squall("resolve mine.ron"));
@@ -475,7 +475,7 @@ fn the_report_comes_before_the_runs_for_its_page_and_a_missing_curve_is_named() 
         let (folder, file) = super::written(scenario);
         let log = folder.path().join("log");
         let both = fs::File::create(&log).expect("a file");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.args(["run", &file, "--page", "page.html"]).current_dir(&folder);
         let status = command.stdout(both.try_clone().expect("a handle")).stderr(both).status();
         assert_eq!(status.expect("it runs").code(), Some(3));

@@ -18,8 +18,8 @@ const NAMES: [&str; 3] = [
 const IDLE: &str = r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 3))"#;
 
 fn squall_in(folder: &Path, arguments: &[&str]) -> Command {
-    let mut command = Command::new(PROGRAM);
-    command.current_dir(folder).args(arguments).stdin(Stdio::null()).env_remove("GITHUB_ACTIONS");
+    let mut command = crate::common::command(PROGRAM);
+    command.current_dir(folder).args(arguments).stdin(Stdio::null());
     command
 }
 
@@ -44,7 +44,7 @@ fn paste(folder: &Path, command: &str) -> Output {
         _ => "",
     };
     let script = format!("squall() {{ \"$PROGRAM\" \"$@\"; }}; {command}{hurry}");
-    let mut shell = Command::new("sh");
+    let mut shell = crate::common::command("sh");
     shell.args(["-c", &script]).current_dir(folder).env("PROGRAM", PROGRAM).stdin(Stdio::null());
     shell.output().expect("a shell")
 }

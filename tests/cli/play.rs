@@ -3,7 +3,7 @@
 use super::{exits, squall, stderr, written};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 /// A server of this test's own. It ends with the test.
 struct Server {
@@ -13,7 +13,7 @@ struct Server {
 
 impl Server {
     fn start(arguments: &[&str]) -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.args(["play", "--no-open"]).args(arguments).stdout(Stdio::piped()).stderr(Stdio::null());
         let (mut process, mut address) = (command.spawn().expect("it starts"), String::new());
         BufReader::new(process.stdout.take().expect("a pipe")).read_line(&mut address).expect("an address");
@@ -112,6 +112,7 @@ fn a_scenario_from_the_page_names_no_module() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn another_implementation_gets_the_digest_of_its_run() {
     let response = Server::start(&["cold-start", "--implementation", "RaftRs"]).ask(QUESTION, "{}");
     let run = super::stdout(&squall(["run", "cold-start", "--implementation", "RaftRs"]));

@@ -11,7 +11,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 /// A copy of the files of one release.
 pub(super) struct Release {
@@ -81,7 +81,7 @@ impl Release {
     /// Runs today's program among the files.
     pub(super) fn squall(&self, arguments: &str) -> Output {
         println!("{}: squall {arguments}", self.name);
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.current_dir(self.folder.path()).args(arguments.split(' ')).stdin(Stdio::null());
         command.output().expect("the program runs")
     }

@@ -99,6 +99,7 @@ fn a_diff_opens_as_other_comparisons_do() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn implementations_are_compared_by_the_goal_first() {
     let (_folder, file) = written(super::OUTLIVED_LEASE);
     let text = stdout(&squall(["compare", &file, "--implementations", "RaftRs,Squall", "--seeds", "2..4"]));

@@ -3,7 +3,7 @@
 use crate::common::{generated, path};
 use serde_json::Value;
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 const FAILING: &str = r#"(format: 1, name: "<i>failing", duration: "6s", cluster: (voters: 3), clients: (count: 2),
     faults: [(at: "2s", for: "2s", do: Crash(All))], expect: [Downtime(at_most: "1s"), Availability(at_least: 0.9)])"#;
@@ -28,7 +28,7 @@ impl Folder {
     }
 
     fn squall(&self, arguments: &str) -> String {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut command = crate::common::program();
         command.current_dir(self.0.path()).args(arguments.split(' ')).stdin(Stdio::null());
         let output =
             command.env("GITHUB_ACTIONS", "true").env("GITHUB_STEP_SUMMARY", "job.md").output().unwrap();

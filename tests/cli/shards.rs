@@ -3,7 +3,7 @@
 use super::{TINY_PROFILE, exits, stderr, stdout, without_regressions, written};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 fn text(path: &Path) -> &str {
     path.to_str().expect("a plain name")
@@ -261,7 +261,7 @@ fn a_share_that_there_is_not_is_told() {
 fn what_starts_many_machines_says_which_share_is_whose() {
     let folder = tempfile::tempdir().expect("a folder");
     let run = |share: &[&str], variables: &[(&str, &str)]| {
-        let output = Command::new(env!("CARGO_BIN_EXE_squall"))
+        let output = crate::common::program()
             .args(
                 [&["fuzz", "quick", "--seeds", "5..14", "--quiet", "--out", text(folder.path())], share]
                     .concat(),
@@ -294,7 +294,7 @@ fn a_job_array_that_repeats_some_tasks_of_another_is_refused() {
         (&used, ["18", "17", "18", "2"], "has results of 100 shards"),
     ] {
         let variables = [("ID", id), ("MIN", least), ("MAX", greatest), ("COUNT", count)];
-        let output = Command::new(env!("CARGO_BIN_EXE_squall"))
+        let output = crate::common::program()
             .args(["fuzz", "quick", "--seeds", "0..1", "--shard", "slurm", "--out", text(folder.path())])
             .envs(variables.map(|(name, value)| (format!("SLURM_ARRAY_TASK_{name}"), value)))
             .output()
@@ -363,7 +363,7 @@ fn what_shards_have_found_is_kept_apart() {
 #[test]
 fn a_shard_that_is_told_to_end_is_not_done() {
     let folder = tempfile::tempdir().expect("a folder");
-    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .args([
             "fuzz",
             "quick",
@@ -385,7 +385,8 @@ fn a_shard_that_is_told_to_end_is_not_done() {
         assert!(child.try_wait().expect("a child").is_none(), "it has ended too soon");
         std::thread::yield_now();
     }
-    let killed = Command::new("kill").args(["-TERM", &child.id().to_string()]).status().expect("kill runs");
+    let killed =
+        crate::common::command("kill").args(["-TERM", &child.id().to_string()]).status().expect("kill runs");
     assert!(killed.success());
     let output = child.wait_with_output().expect("it ends");
     exits(&output, 6);

@@ -173,7 +173,7 @@ fn a_profile_needs_a_seed_and_a_name_that_exists() {
 fn a_shrink_that_is_killed_at_once_leaves_a_scenario_that_fails() {
     let (folder, name) = written(STORMY.replace("voters: 5", "voters: 5, bug: VoteNotPersisted"));
     let out = folder.path().join("small.ron").display().to_string();
-    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut command = crate::common::program();
     let mut child = command
         .args(["shrink", &name, "--out", &out])
         .stderr(std::process::Stdio::null())

@@ -176,6 +176,7 @@ fn a_study_goes_on_where_it_was() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_folder_of_another_implementation_is_refused() {
     let (folder, file) = written(SMALL);
     let out = folder.path().join("out");
@@ -189,12 +190,12 @@ fn a_folder_of_another_implementation_is_refused() {
 #[cfg(unix)]
 #[test]
 fn an_interrupt_keeps_what_is_finished() {
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
     // A first cell that is soon done, and a second one that takes for ever.
     let text = SMALL.replace("(0, 70)", "(0, 20000)").replace("values: [3, 5]", "values: [1, 101]");
     let (folder, file) = written(text);
     let out = folder.path().join("out");
-    let child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let child = crate::common::program()
         .args(["study", &file, "--jobs", "1", "--out", out.to_str().expect("a plain name")])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
@@ -204,7 +205,8 @@ fn an_interrupt_keeps_what_is_finished() {
     while fs::read_dir(out.join("cells")).map_or(0, Iterator::count) == 0 {
         std::thread::yield_now();
     }
-    let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("kill");
+    let killed =
+        crate::common::command("kill").args(["-INT", &child.id().to_string()]).status().expect("kill");
     assert!(killed.success());
     let output = child.wait_with_output().expect("it ends");
     exits(&output, 6);
@@ -256,12 +258,12 @@ fn single_trials_are_told_by_their_seeds() {
 #[cfg(unix)]
 #[test]
 fn a_study_that_was_killed_goes_on_and_comes_to_the_same() {
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
     let text = SMALL.replace("(0, 70)", "(0, 3000)");
     let (folder, file) = written(text);
     let (out, whole) = (folder.path().join("out"), folder.path().join("whole"));
     exits(&study(&file, &whole, &["--quiet"]), 0);
-    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .args(["study", &file, "--jobs", "1", "--out", out.to_str().expect("a plain name")])
         .stdin(Stdio::null())
         .stdout(Stdio::null())

@@ -2,7 +2,7 @@
 
 use super::{exits, path, squall, stderr, stdout, written};
 use std::fs;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 #[test]
 fn ranges_of_seeds_that_hold_none_or_too_many_are_refused() {
@@ -108,7 +108,7 @@ fn a_scenario_in_place_of_a_command_is_understood() {
 }
 
 fn in_actions(arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_squall"))
+    crate::common::program()
         .current_dir(path(""))
         .args(arguments)
         .env("GITHUB_ACTIONS", "true")

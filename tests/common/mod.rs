@@ -1,10 +1,11 @@
 //! Helpers for tests of whole runs.
 #![allow(dead_code, unreachable_pub, reason = "each test uses its part")]
 
+mod environment;
 mod seeds;
 
 #[allow(unused_imports, reason = "each test uses its part")]
-pub(crate) use seeds::some_of;
+pub(crate) use {environment::command, seeds::some_of};
 
 use squall_core::plan::Plan;
 use squall_core::trace::{Observer, Record};
@@ -13,6 +14,11 @@ use squall_fuzzer::runner::Run;
 use squall_judges::report::Report;
 use squall_language::adapters::{SharedSoftware, hand_in};
 use std::path::{Path, PathBuf};
+
+/// The program, as a [`command`].
+pub fn program() -> std::process::Command {
+    command(env!("CARGO_BIN_EXE_squall"))
+}
 
 /// The plan of a scenario text.
 pub fn plan(text: &str) -> Plan {
@@ -102,7 +108,7 @@ pub fn generated(file: &str, text: &str) {
     let is_current = std::fs::read_to_string(path(file)).is_ok_and(|found| found == text);
     assert!(
         is_current,
-        "{file} is out of date: run `UPDATE=1 cargo test --release -- --include-ignored`, and review what it changes"
+        "{file} is out of date: run `UPDATE=1 cargo test --release --features raft-rs,omnipaxos -- --include-ignored`, and review what it changes"
     );
 }
 

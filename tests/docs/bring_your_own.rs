@@ -5,7 +5,6 @@
 mod example;
 
 use std::fs;
-use std::process::Command;
 
 const GUIDE: &str = "docs/bring-your-own.md";
 
@@ -50,7 +49,7 @@ fn a_test_runs_commands_and_repeats_itself_in_their_hints() {
     let test = "docs::bring_your_own::example::squall";
     let folder = tempfile::tempdir().expect("a folder");
     let run = |scenario: &str| {
-        let mut command = Command::new(std::env::current_exe().expect("this program"));
+        let mut command = crate::common::command(std::env::current_exe().expect("this program"));
         command.args(["--exact", test, "--", "run", scenario, "--page"]).arg(folder.path().join("run.html"));
         let output = command.output().expect("it runs");
         (output.status.success(), String::from_utf8_lossy(&output.stdout).into_owned())

@@ -3,7 +3,7 @@
 use crate::common;
 use common::path;
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// The commands of the section on two commits, as a shell would read them.
 fn gate() -> Vec<String> {
@@ -24,7 +24,7 @@ fn the_gate_between_two_commits_opens_and_shuts() {
     let run = |command: &str| {
         // As in the guide, but with fewer seeds.
         let shorter = command.replace("0..200", "0..12");
-        let output = Command::new("sh")
+        let output = common::command("sh")
             .args(["-c", &shorter.replacen("squall", "\"$SQUALL\"", 1)])
             .current_dir(folder.path())
             .env("SQUALL", env!("CARGO_BIN_EXE_squall"))

@@ -2,7 +2,6 @@
 
 use crate::common::path;
 use std::fs;
-use std::process::Command;
 
 #[test]
 fn the_tutorial_says_what_its_commands_print() {
@@ -12,7 +11,7 @@ fn the_tutorial_says_what_its_commands_print() {
     let folder = tempfile::tempdir().expect("a folder");
     let run = |command: &str| {
         let arguments = command.split('#').next().expect("a command").split_whitespace().skip(1);
-        let mut squall = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut squall = crate::common::program();
         let output = squall.args(arguments).current_dir(folder.path()).output().expect("it runs");
         assert!(matches!(output.status.code(), Some(0 | 1)), "{command}: {output:?}");
         String::from_utf8_lossy(&output.stdout).split_whitespace().collect::<Vec<_>>().join(" ")

@@ -6,7 +6,7 @@ use regex::Regex;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 const SQUALL: &str = env!("CARGO_BIN_EXE_squall");
 
@@ -34,7 +34,7 @@ fn pattern(text: &str) -> Regex {
 }
 
 fn help(command: &[&str]) -> Option<String> {
-    let output = Command::new(SQUALL).args(command).arg("--help").output().expect("it runs");
+    let output = crate::common::command(SQUALL).args(command).arg("--help").output().expect("it runs");
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
@@ -185,7 +185,7 @@ fn commands_work_outside_the_clone() {
             if NOT_RUN.iter().any(|part| line.contains(part)) {
                 continue;
             }
-            let output = Command::new("/bin/sh")
+            let output = crate::common::command("/bin/sh")
                 .args(["-c", &shortened(line)])
                 .current_dir(home.path())
                 .env_clear()

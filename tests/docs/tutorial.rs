@@ -5,7 +5,7 @@ use crate::common::path;
 use regex::Regex;
 use std::fs;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 fn read(file: &str) -> String {
     fs::read_to_string(path(file)).expect(file)
@@ -14,7 +14,7 @@ fn read(file: &str) -> String {
 fn shell(command: &str, folder: &Path) -> Output {
     let programs = Path::new(env!("CARGO_BIN_EXE_squall")).parent().expect("a folder");
     let programs = format!("{}:/usr/bin:/bin", programs.display());
-    let mut shell = Command::new("/bin/sh");
+    let mut shell = crate::common::command("/bin/sh");
     shell.args(["-c", command]).current_dir(folder).env_clear().env("PATH", programs).stdin(Stdio::null());
     shell.output().expect("a shell")
 }

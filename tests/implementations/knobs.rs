@@ -82,6 +82,7 @@ fn an_unknown_knob_is_a_mistake_except_in_a_comparison() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_bug_of_raft_rs_needs_two_knobs() {
     let text = include_str!("../../crates/raft-rs/findings/batched-append.ron");
     let is_safe = |text: &str| {

@@ -1,6 +1,9 @@
 //! A program built around a user's implementation offers all commands for it. This test is such a program
 //! when it calls itself.
 
+#[path = "../common/environment.rs"]
+#[allow(unreachable_pub, reason = "other tests export it")]
+mod environment;
 #[path = "../../examples/primary-with-backups.rs"]
 #[allow(dead_code, reason = "its tests run elsewhere")]
 mod example;
@@ -11,7 +14,7 @@ mod negligent;
 use negligent::Negligent;
 use squall::testing::Storm;
 use std::path::Path;
-use std::process::{Command, ExitCode, Output};
+use std::process::{ExitCode, Output};
 use std::time::Duration;
 
 const IS_PROGRAM: &str = "SQUALL_TEST_OWN_PROGRAM";
@@ -81,8 +84,8 @@ fn program(arguments: &[&str]) -> (Option<i32>, String) {
 
 fn program_with(arguments: &[&str], variable: Option<(&str, &str)>) -> (Option<i32>, String) {
     let this = std::env::current_exe().expect("a program");
-    let mut command = Command::new(this);
-    command.env(IS_PROGRAM, "1").env_remove("GITHUB_ACTIONS").envs(variable).args(arguments);
+    let mut command = environment::command(this);
+    command.env(IS_PROGRAM, "1").envs(variable).args(arguments);
     let Output { status, stdout, stderr } = command.output().expect("it runs");
     let text = [stdout, stderr].map(|bytes| String::from_utf8(bytes).expect("text")).concat();
     (status.code(), text)
@@ -140,9 +143,9 @@ fn this_program() -> String {
 
 /// Runs a command in a shell, with this program built around `software`. It has to exit with `code`.
 fn paste(command: &str, software: &str, folder: &Path, code: i32) -> String {
-    let mut shell = Command::new("sh");
+    let mut shell = environment::command("sh");
     shell.args(["-c", &format!("{command} 2>&1")]).current_dir(folder);
-    let output = shell.env(NEGLIGENT, software).env_remove("GITHUB_ACTIONS").output().expect("a shell");
+    let output = shell.env(NEGLIGENT, software).output().expect("a shell");
     let text = String::from_utf8(output.stdout).expect("text");
     assert_eq!(output.status.code(), Some(code), "{command}: {text}");
     text
@@ -227,9 +230,9 @@ fn the_workflow_tests_this_program_and_keeps_pages() {
     assert!(workflow.trim_end().ends_with("path: failures"), "the folder that is kept");
     let folder = tempfile::tempdir().expect("a folder");
     let run = |step: &str| {
-        let mut shell = Command::new("sh");
+        let mut shell = environment::command("sh");
         shell.args(["-c", &format!("\"$0\" {step}")]).arg(std::env::current_exe().expect("a program"));
-        shell.current_dir(folder.path()).env(IS_PROGRAM, "1").env_remove("GITHUB_STEP_SUMMARY");
+        shell.current_dir(folder.path()).env(IS_PROGRAM, "1");
         shell.env("GITHUB_SHA", "0123456789abcdef0123456789abcdef01234567").output().expect("a shell")
     };
     let files = |inner: &str, ending: &str| -> Vec<_> {

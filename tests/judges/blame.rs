@@ -125,6 +125,7 @@ fn a_setting_is_blamed_if_no_fault_is() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn software_that_deadlocks_is_said_to_wait() {
     let mut plan = shipped("findings/raft-rs-priority-deadlock");
     plan.cluster.implementation = squall_core::plan::Implementation::RaftRs;

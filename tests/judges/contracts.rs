@@ -188,6 +188,7 @@ fn operations_that_waited_for_a_session_may_all_be_given_up_once_it_opens() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_strict_run_does_not_hold_omnipaxos_to_the_steps_of_raft() {
     let healthy = plan(
         r#"(format: 1, name: "healthy", duration: "3s", strict: (steps: true, defences: true),

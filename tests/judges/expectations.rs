@@ -180,7 +180,7 @@ fn squall(expect: &str, bug: &str, arguments: &[&str]) -> (Option<i32>, String) 
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("expecting.ron");
     std::fs::write(&file, text).expect("written");
-    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut command = common::program();
     let output = command.arg("run").arg(&file).args(arguments).output().expect("the program runs");
     let printed = String::from_utf8(output.stdout).expect("text");
     (output.status.code(), printed + &String::from_utf8_lossy(&output.stderr))

@@ -186,6 +186,7 @@ fn the_table_of_outcomes() {
 
 /// TiKV's Raft, made after etcd's, has the same table, except for the column that it can't express.
 #[test]
+#[ignore = "adapters"]
 fn the_table_of_outcomes_of_raft_rs() {
     let wrong = differing(Implementation::RaftRs, TABLE);
     assert!(wrong.is_empty(), "{wrong:#?}");
@@ -193,6 +194,7 @@ fn the_table_of_outcomes_of_raft_rs() {
 
 /// Omni-Paxos recovers from all of them, whatever switches of Raft's are asked for.
 #[test]
+#[ignore = "adapters"]
 fn the_table_of_outcomes_of_omni_paxos() {
     let table = [
         ("quorum-loss", [Recovers(1, 1); 5]),

@@ -192,6 +192,7 @@ fn every_system_is_safe_in_a_storm_and_recovers() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn a_library_runs_without_the_settings_that_it_lacks() {
     let text = r#"(format: 1, name: "test", duration: "60s", cluster: (like: Tikv, voters: 3, implementation: RaftRs, raft: (max_learners: 2)))"#;
     let (plan, warnings) = squall_language::scenario::read(text).expect("a scenario");

@@ -13,7 +13,6 @@ use squall_core::replica::Role;
 use squall_core::time::Time;
 use squall_core::trace::{Body, Observer, Outcome, Record};
 use std::fs;
-use std::process::Command;
 use std::sync::Mutex;
 
 const SEEDS: u64 = 200;
@@ -102,7 +101,7 @@ const TRIALS: [Trial; 14] = [
 impl Trial {
     /// The scenario of `squall from` with this fault in place of its own.
     fn plan(&self) -> Plan {
-        let mut from = Command::new(env!("CARGO_BIN_EXE_squall"));
+        let mut from = crate::common::program();
         let output = from.current_dir(path("")).arg("from").args(self.settings.split(' ')).output();
         let text = String::from_utf8(output.expect("it runs").stdout).expect("text");
         let (head, fault) = text.split_once(r#", for: ""#).expect("a fault");
@@ -293,7 +292,7 @@ fn each_median_is_near_the_real_one() {
 
 #[test]
 fn the_forecast_for_a_slow_tail_is_near_the_real_elections() {
-    let mut diagnose = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut diagnose = crate::common::program();
     let output =
         diagnose.args(["diagnose", "--json", "--quiet"]).arg(path("tests/real/etcd-slow-tail.prom")).output();
     let found: serde_json::Value = serde_json::from_slice(&output.expect("it runs").stdout).expect("JSON");

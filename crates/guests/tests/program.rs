@@ -5,6 +5,10 @@
 //! again. A module that is used for more than three seconds may also be optimised, which takes up to half a
 //! minute. So the tests of each commit share a few modules and use them briefly. The others are `volume`.
 
+#[path = "../../../tests/common/environment.rs"]
+#[allow(unreachable_pub, reason = "other tests export it")]
+mod environment;
+
 mod guests {
     mod builder;
     mod go;

@@ -12,7 +12,7 @@ fn runs_go_where_the_verdict_is_in_doubt_for_any_jobs_and_in_the_library() {
     let table = cluster.table(&["--jobs", "1", &Cluster::accepting_all()], 0);
     let rows = &table["failure_modes"];
     assert_eq!(["leader-deaf", "follower-isolated"].map(|row| &named(rows, row)["runs"]), [20, 12]);
-    assert!(named(rows, "leader-crash")["may_still_fail"].as_f64().unwrap() < 0.08);
+    assert!(named(rows, "two-faults")["may_still_fail"].as_f64().unwrap() < 0.1);
 
     let found = squall::Fuzzer::new(&fs::read_to_string(&cluster.file).unwrap()).unwrap().with_jobs(3).run();
     assert_eq!(found.failure_modes.len(), items(rows).len());

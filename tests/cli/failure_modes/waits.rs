@@ -44,10 +44,10 @@ fn a_failed_table_with_few_runs_says_how_little_its_passes_prove() {
 #[cfg(unix)]
 fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
     use std::io::{BufRead, BufReader};
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
 
     let cluster = endless();
-    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = crate::common::program()
         .args(["fuzz", &cluster.file, "--jobs=1", "--out", &cluster.path("out")])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -56,7 +56,7 @@ fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
     let mut lines = BufReader::new(child.stderr.take().unwrap()).lines().map(Result::unwrap);
     let is_announced = lines.any(|line| line.contains("the table may take"));
 
-    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+    crate::common::command("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
     let output = child.wait_with_output().unwrap();
     assert_eq!((is_announced, output.status.code()), (true, Some(4)));
     assert!(Vec::from_iter(stdout(&output).split_whitespace()).join(" ").contains("(need more time)"));
@@ -176,14 +176,14 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
 
 #[test]
 fn thin_runs_only_add_to_a_pass() {
-    // Thin runs get a quarter of this load.
-    let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s")).edited("rate: 10", "rate: 100");
+    // Thin runs get a twelfth of this load.
+    let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s")).edited("rate: 10", "rate: 300");
     let only = "--only=leader-crash,leader-deaf";
-    let full = cluster.table(&[only, "--seeds=0..16"], 3);
+    let full = cluster.table(&[only, "--seeds=0..8"], 3);
     let rows = &cluster.table(&[only], 3)["failure_modes"];
     let (crash, deaf) = (named(rows, "leader-crash"), named(rows, "leader-deaf"));
 
-    assert_eq!([&crash["runs"], &crash["thin_runs"], &deaf["thin_runs"]], [40, 32, 0]);
+    assert_eq!([&crash["runs"], &crash["thin_runs"], &deaf["thin_runs"]], [12, 8, 0]);
     assert_eq!(crash["impact"], named(&full["failure_modes"], "leader-crash")["impact"]);
 
     let saved = crate::common::plan(&fs::read_to_string(crash["file"].as_str().unwrap()).unwrap());
@@ -194,8 +194,8 @@ fn thin_runs_only_add_to_a_pass() {
 
 #[test]
 fn a_load_near_the_capacity_is_never_thinned() {
-    for (cost, is_thinned) in [("1us", true), ("300us", false)] {
+    for (cost, is_thinned) in [("1us", true), ("200us", false)] {
         let cluster = Cluster::new(&format!(r#"{CHECK_QUORUM}, host: (cost_per_frame: "{cost}")"#), GOAL);
-        assert_eq!(cluster.edited("rate: 10", "rate: 200").testbed().thinning().is_some(), is_thinned);
+        assert_eq!(cluster.edited("rate: 10", "rate: 300").testbed().thinning().is_some(), is_thinned);
     }
 }

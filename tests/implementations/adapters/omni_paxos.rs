@@ -8,7 +8,6 @@ use squall_core::trace::{Body, Record};
 use squall_fuzzer::runner::Run;
 use squall_judges::report::{Judgement, Report, RunVerdict};
 use std::path::Path;
-use std::process::Command;
 
 /// A scenario that is shipped, for Omni-Paxos.
 fn shipped(name: &str) -> Plan {
@@ -23,6 +22,7 @@ fn report(plan: &Plan) -> Report {
 
 /// A breaker would drop messages within a session, which must be lossless.
 #[test]
+#[ignore = "adapters"]
 fn breakers_between_nodes_are_refused_at_their_place() {
     let text = r#"(format: 1, name: "x", duration: "5s", cluster: (voters: 3, implementation: OmniPaxos,
         rpc: (breaker: (window: 8, open_at: 0.5, cool_down: "500ms"))))"#;
@@ -35,6 +35,7 @@ fn breakers_between_nodes_are_refused_at_their_place() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn the_basic_scenarios_hold() {
     for name in [
         "cold-start",
@@ -60,6 +61,7 @@ fn the_basic_scenarios_hold() {
 /// It knows what was decided before it crashed, so it is not sent the whole log, although the log has another
 /// leader by then.
 #[test]
+#[ignore = "adapters"]
 fn a_server_that_restarts_is_sent_what_it_lacks() {
     let text = r#"(format: 1, name: "x", duration: "8s", seed: 1,
         cluster: (voters: 5, first_leader: 1, implementation: OmniPaxos, disk: (flush: Constant("1ms"))),
@@ -80,6 +82,7 @@ fn a_server_that_restarts_is_sent_what_it_lacks() {
 
 /// Sessions give what TCP would: a frame that is lost costs its link a round trip or two, and no connection.
 #[test]
+#[ignore = "adapters"]
 fn what_links_lose_is_sent_again() {
     let report = report(&shipped("network/lossy"));
     let missed: Vec<_> =
@@ -107,12 +110,13 @@ const STORM: &str = r#"(
 )"#;
 
 #[test]
+#[ignore = "adapters"]
 fn two_processes_make_the_same_runs_and_none_breaks_a_rule() {
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("omni-paxos-storm.ron");
     std::fs::write(&file, STORM).expect("a file that can be written");
     let runs = some_of(0..200).end;
     let results = || {
-        let output = Command::new(env!("CARGO_BIN_EXE_squall"))
+        let output = crate::common::program()
             .args(["run", "--seeds", &format!("0..{runs}"), "--quiet"])
             .arg(&file)
             .output()
@@ -127,6 +131,7 @@ fn two_processes_make_the_same_runs_and_none_breaks_a_rule() {
 /// A follower lacks a megabyte, more than fits into a frame, and its link is slow. It catches up at the speed
 /// of the link. Heartbeats get through meanwhile, so the leader stays.
 #[test]
+#[ignore = "adapters"]
 fn a_log_comes_over_a_thin_line() {
     let report = report(&shipped("snapshots/by-log"));
     assert_eq!(report.verdict, RunVerdict::Pass, "{:?}", report.reason());

@@ -1,4 +1,4 @@
-//! The record of elections, recomputed from all records as `docs/reference/elections.md` defines it.
+//! The record of elections, recomputed from all records as `docs/reference/metrics.md` defines it.
 
 use super::leaders::{self, Moment, Turn};
 use serde_json::{Value, json};

@@ -1,4 +1,6 @@
-//! The times to catch up and the periods with two leaders, as `docs/reference/elections.md` defines them.
+//! The times to catch up and the periods with two leaders, as `docs/reference/metrics.md` defines them.
+//!
+//! Only a member's last return counts, and none once committed entries have been replaced.
 
 use super::Differences;
 use super::leaders::Cluster;

@@ -1,5 +1,11 @@
-//! The figures of service from the text of a history, as `docs/reference/service.md` defines them. Times are
+//! The figures of service from the text of a history, as `docs/reference/metrics.md` defines them. Times are
 //! in nanoseconds.
+//!
+//! An outage is left out if it only shows stuck clients: the success just before or after it has overtaken
+//! all its failed and late clients, and that success's client was served as usual twice in a row. Of
+//! successes that overlap, only the first counts for the usual latency. A writer that hangs in a read counts
+//! as waiting for a write. Within a period, a client that is down only because of earlier operations counts
+//! as down only while they block its closed loop.
 
 use super::Differences;
 use squall_core::plan::{Arrival, Expectation, GroupName, Operations, Plan};

@@ -43,7 +43,7 @@ impl Entry {
         }
         Err(format!(
             "no Go file in `{}` declares the function {START}\nhelp: add a file that starts one node, as \
-             docs/guests.md shows:\n  func {START}(me int, addresses []string, apply func(string)) (\n      \
+             docs/net-rpc.md shows:\n  func {START}(me int, addresses []string, apply func(string)) (\n      \
              raft any, submit func(string))",
             folder.display()
         ))

@@ -6,7 +6,7 @@ use squall_core::rng::Stream;
 use squall_core::time::LocalTime;
 use squall_guests::Guest;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 use std::sync::{Mutex, OnceLock};
 
 pub(super) fn root() -> PathBuf {
@@ -25,7 +25,7 @@ pub(super) fn in_turn<T>(build: impl FnOnce() -> T) -> T {
 pub(super) fn module(folder: &str, name: &str, flags: &[&str]) -> PathBuf {
     let file = root().join("target/squall").join(name).with_extension("wasm");
     std::fs::create_dir_all(file.parent().expect("a folder")).expect("a folder");
-    let mut go = Command::new("go");
+    let mut go = crate::environment::command("go");
     go.current_dir(root().join("go").join(folder)).envs([("GOOS", "wasip1"), ("GOARCH", "wasm")]);
     // The same module in any folder: another build may order its goroutines in another way.
     go.args(["build", "-trimpath", "-buildvcs=false", "-buildmode=c-shared", "-o"])
@@ -66,9 +66,9 @@ fn assert_finds(scenario: &str, module: &Path, words: &str) {
 }
 
 fn squall(arguments: &[&str], module: &Path) -> (Option<i32>, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
     command.current_dir(root()).args(arguments).arg("--implementation").arg(module);
-    let Output { status, stdout, stderr } = command.env_remove("GITHUB_ACTIONS").output().expect("it runs");
+    let Output { status, stdout, stderr } = command.output().expect("it runs");
     (status.code(), [stdout, stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).concat())
 }
 
@@ -269,6 +269,20 @@ fn etcd_has_the_faults_that_the_docs_name() {
     assert_finds("go/etcd/lone-voter-reads.ron", etcd, "Violation of linearizability");
     assert_finds("go/etcd/two-changes-behind.ron", etcd, "who have a quorum without these");
     assert_finds("raft-rs-lease-outlived", etcd, "Violation of linearizability");
+}
+
+#[test]
+fn a_wrong_step_that_does_harm_at_once_has_the_symptom_of_that_step() {
+    let text = r#"(format: 1, name: "old-members", seed: 16, duration: "1s",
+        cluster: (voters: 3, disk: (flush: Constant("0s")), raft: (heartbeat: "30ms",
+            election_timeout: ("100ms", "200ms"), max_batch_bytes: 65536, pre_vote: true)),
+        network: (default: (latency: Uniform("1ms", "5ms"))), strict: (steps: true),
+        faults: [(at: "0s", do: SetVoters(Node(3))), (at: "200ms", for: "1ms", do: Crash(Node(1)))])"#;
+    let software = Box::leak(Box::new(Guest::read(etcd().to_str().expect("a name")).expect("a module")));
+    let assessment = squall::Run::over(software, text).expect("a scenario").judge().assess();
+
+    assert_eq!(assessment.first_violation().map(|(rule, _)| rule), Some("leader completeness"));
+    assert_eq!(assessment.first_mistake.map(|mistake| mistake.what.name()), Some("ElectedByOldMembers"));
 }
 
 #[test]

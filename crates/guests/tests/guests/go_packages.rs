@@ -4,7 +4,6 @@ use super::go::{in_turn, module, root};
 use super::lab::assert_says;
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 use std::sync::OnceLock;
 use tempfile::TempDir;
 
@@ -71,8 +70,8 @@ impl Project {
     }
 
     fn squall(&self, arguments: &str) -> Answer {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-        command.current_dir(self.0.path()).args(arguments.split(' ')).env_remove("GITHUB_ACTIONS");
+        let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
+        command.current_dir(self.0.path()).args(arguments.split(' '));
         let output = command.output().unwrap();
         let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         (output.status.code(), Vec::from_iter(text.split_whitespace()).join(" "))
@@ -114,7 +113,7 @@ fn a_correct_raft_is_not_accused_in_a_thousand_runs() {
 fn the_guide_shows_the_start_of_the_example() {
     let example = fs::read_to_string(root().join("go/netrpc/example/squall.go")).unwrap();
     let function = &example[example.find("func SquallStart").unwrap()..];
-    assert!(include_str!("../../../../docs/guests.md").contains(function));
+    assert!(include_str!("../../../../docs/net-rpc.md").contains(function));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use super::go::in_turn;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::sync::OnceLock;
 
 /// Where the Raft on etcd's library keeps its state.
@@ -23,7 +23,7 @@ pub(super) fn data() -> PathBuf {
 
 /// The exit code, and all words of the output with one blank between them.
 pub(super) fn lab(folder: &Path, arguments: &str, variable: (&str, &str)) -> (Option<i32>, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
     command
         .current_dir(folder)
         .arg("lab")
@@ -337,7 +337,7 @@ fn a_part_holds_only_after_enough_runs_however_short_the_time() {
 
 #[test]
 fn the_result_can_be_read_as_json() {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
     // `json_has_the_answer_about_the_course` has a failure that is shrunk.
     command.current_dir(data()).args(["lab", "skeleton", "--seeds", "0..20", "--no-shrink"]);
     command.args(["--json", "--out", &out()]);
@@ -432,7 +432,7 @@ fn a_solution_that_cannot_be_built_is_told() {
 
 /// The answers of `squall-guests` with these arguments to questions of its live page.
 pub(super) fn played<const N: usize>(arguments: &[&str], questions: [&str; N]) -> [String; N] {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
     command.current_dir(data()).args(arguments).arg("--no-open").stdout(Stdio::piped()).stderr(Stdio::null());
     let (mut server, mut address) = (command.spawn().expect("it starts"), String::new());
     let ask = |question: &str, address: &str| -> std::io::Result<String> {
@@ -479,7 +479,7 @@ fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
 #[cfg(unix)]
 #[ignore = "volume"]
 fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
     command.current_dir(data()).args(["lab", "etcd", "--part", "d", "--seeds", "0..200", "--out", &out()]);
     command.env("MISTAKE", "two saves").stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut lab = command.spawn().expect("it starts");
@@ -487,7 +487,7 @@ fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
 
     // The tests take seconds. If the report waited for them, this interrupt would come too late to stop them.
     assert!(lines.any(|line| line.starts_with("repeat: ")), "no failure");
-    Command::new("kill").args(["-INT", &lab.id().to_string()]).status().expect("it runs");
+    crate::environment::command("kill").args(["-INT", &lab.id().to_string()]).status().expect("it runs");
 
     let rest = lines.collect::<Vec<_>>().join(" ");
     assert!(rest.contains("see it?   Squall can't tell"), "{rest}");

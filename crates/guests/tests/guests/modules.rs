@@ -1,6 +1,5 @@
 //! Small modules that misbehave. These tests need no Go.
 
-use std::process::Command;
 use wasm_encoder::{
     BlockType, CodeSection, ConstExpr, DataSection, EntityType, ExportKind, ExportSection, Function,
     FunctionSection, ImportSection, InstructionSink, MemorySection, MemoryType, Module, TypeSection, ValType,
@@ -52,7 +51,7 @@ pub(super) fn assert_ends(name: &str, module: &[u8], code: i32, words: &str) -> 
 
 /// Runs the program, which has to end with this code and print these words. Returns all its words.
 pub(super) fn squall(arguments: &str, code: i32, words: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
     let output = command
         .current_dir(env!("CARGO_TARGET_TMPDIR"))
         .args(arguments.split(' '))

@@ -1,12 +1,10 @@
 //! The crate `openraft`, run by the program.
 #![cfg(feature = "openraft")]
 
-use std::process::Command;
-
 /// Runs the program, which has to exit with this code. Returns what it has printed.
 fn squall(code: i32, implementation: &str, arguments: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")).env_remove("GITHUB_ACTIONS");
+    let mut command = crate::environment::command(env!("CARGO_BIN_EXE_squall-guests"));
+    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
     command.args(arguments.split(' ')).args(["--implementation", implementation]);
     let output = command.output().expect("it runs");
     let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();

@@ -1,6 +1,6 @@
 //! How long members take to catch up after they are back.
 //!
-//! Reports and the table of failure modes both take that figure from here. `docs/reference/elections.md`
+//! Reports and the table of failure modes both take that figure from here. `docs/reference/metrics.md`
 //! defines it.
 
 use super::lags::Lags;

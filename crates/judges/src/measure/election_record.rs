@@ -1,7 +1,7 @@
 //! The cold start and the failovers of a run. Reports, studies and comparisons take their figures of these
 //! from this record. The table of failure modes counts leaderships instead, to see whether elections go on.
 //!
-//! `docs/reference/elections.md` defines its terms, and `failovers` makes it.
+//! `docs/reference/metrics.md` defines its terms, and `failovers` makes it.
 
 use super::elections::{Election, Reign};
 use super::faults::FaultSpan;

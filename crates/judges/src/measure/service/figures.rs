@@ -7,7 +7,7 @@ use crate::measure::statistics::Summary;
 use squall_core::plan::Operations;
 use squall_core::time::{Duration, Time};
 
-/// What some clients got in a run. `docs/reference/service.md` defines each figure.
+/// What some clients got in a run. `docs/reference/metrics.md` defines each figure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServiceFigures {

@@ -2,7 +2,7 @@
 //!
 //! Reports, expectations, studies and advice all ask the [`Account`]. It knows nothing of leaders, commits or
 //! the timers of the cluster, since a cluster could look better by changing those. They only *explain* an
-//! outage, in `blame`. `docs/reference/service.md` has the definitions.
+//! outage, in `blame`. `docs/reference/metrics.md` has the definitions.
 //!
 //! | Module | Question |
 //! |---|---|
