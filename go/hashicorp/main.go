@@ -17,6 +17,7 @@ const (
 	noEndlessTransfer
 	noWrongLastEntry
 	noForgottenMembers
+	noIgnoredFailure
 )
 
 var rules = []squall.Rule{
@@ -27,6 +28,7 @@ var rules = []squall.Rule{
 	noEndlessTransfer:  {Name: "ended transfer", Demand: "a leadership transfer ends with its term"},
 	noWrongLastEntry:   {Name: "last entry", Demand: "a server has the entry that it takes for its last"},
 	noForgottenMembers: {Name: "stored members", Demand: "a server starts with the members on its disk"},
+	noIgnoredFailure:   {Name: "failed write", Demand: "after a failed write a server knows where its log ends"},
 }
 
 func main() {}

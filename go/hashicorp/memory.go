@@ -63,13 +63,17 @@ func (memory *memory) decidedCommit() uint64 {
 func (node *node) checkLastEntry() {
 	last := node.memory.lastEntry()
 	log := node.store.entry(last.index)
+	rule := uint8(noWrongLastEntry)
+	if node.store.hasFailed {
+		rule = noIgnoredFailure
+	}
 	switch isStored := last == node.memory.snapshot() || log != nil && log.Term == last.term; {
 	case !isStored:
 		const words = "takes entry %d of term %d for its last, although it has deleted that entry"
-		node.reportOnce(noWrongLastEntry, fmt.Sprintf(words, last.index, last.term))
+		node.reportOnce(rule, fmt.Sprintf(words, last.index, last.term))
 	case last.term != node.checkedTerm:
 		node.checkedTerm = last.term
-		node.out.Held(noWrongLastEntry)
+		node.out.Held(rule)
 	}
 }
 

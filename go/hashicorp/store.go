@@ -26,6 +26,8 @@ type store struct {
 	// The library; nil while it starts.
 	raft     *raft.Raft
 	isClosed bool
+	// Whether the last write to the log has failed.
+	hasFailed bool
 
 	logs  []raft.Log
 	votes votes
@@ -138,7 +140,8 @@ func (store *store) StoreLogs(logs []*raft.Log) error {
 		return errClosed
 	}
 	// A leader would step down, and Squall would see no reason for that.
-	if store.raft.State() == raft.Follower && mishaps.writes.strikes() {
+	store.hasFailed = store.raft.State() == raft.Follower && mishaps.writes.strikes()
+	if store.hasFailed {
 		return errDisk
 	}
 	if logs[0].Index != store.writtenLast+1 {

@@ -26,7 +26,7 @@ WORK = ROOT / "target/squall/real-faults"
 # the examination of the findings. A limit of real time would give fewer runs on a busy machine.
 LIBRARIES = {
     "etcd": ("etcd.wasm", 2200),
-    "HashiCorp": ("hashicorp.wasm", 750),
+    "HashiCorp": ("hashicorp.wasm", 620),
     "raft-rs": ("RaftRs", 10_000),
     "openraft": ("OpenRaft", 1800),
 }

@@ -36,6 +36,9 @@ impl Campaign {
             );
             if place < most {
                 self.details(page, cause);
+            } else if let [Symptom::Panic(gist)] = &cause.symptoms[..] {
+                // All panics break the same rule.
+                page.paragraph(&format!("  {gist}"), FAINT);
             }
         }
         self.known_findings(page);

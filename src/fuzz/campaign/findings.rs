@@ -139,6 +139,10 @@ impl<'a> Findings<'a> {
         let files: Vec<&String> =
             campaign.causes.iter().filter_map(|it| self.files.get(&it.seed())).collect();
         let mut text = String::from_iter(files.iter().take(most).map(|file| format!("written: {file}\n")));
+        if files.len() > most {
+            text +=
+                &format!("and {} in that folder\n", counted((files.len() - most) as u64, "more scenario"));
+        }
         if let Some(first) = files.first() {
             // `--out-limit` may have left the page out.
             let page = Path::new(first).with_extension(run_page::FORM);

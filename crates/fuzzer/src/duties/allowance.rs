@@ -10,7 +10,7 @@ use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
 
 /// Every seed may have a run of this many events. One seed in `n` may have `n` times as many.
-const EVENTS: u64 = 20_000;
+const EVENTS: u64 = 40_000;
 
 /// One seed in this many may have a run of any length.
 const UNLIMITED_ONE_IN: u64 = 64;

@@ -63,7 +63,7 @@ const OWED_FOR_FEATURES: [(Duty, u64); 31] = [
     (members::ask_removed_nodes, 6),
     (hindered_changes::interrupt_change, 12),
     (hindered_changes::refuse_change, 8),
-    (hindered_changes::leave_in_need, 8),
+    (hindered_changes::leave_in_need, 24),
     (hindered_changes::hand_over_during_change, 16),
     (hindered_changes::abandon_change, 3),
     (hindered_changes::force_voters, 2),

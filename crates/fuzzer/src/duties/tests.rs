@@ -4,6 +4,8 @@ use super::*;
 use crate::draw::plan::draw;
 use crate::timers::Timers;
 use squall_core::plan::Found;
+use squall_core::raft::RaftSoftware;
+use squall_core::replica::{Boot, Class, Effects, Replica, Software, Unrecoverable};
 use squall_judges::report::RunVerdict;
 use squall_language::scenario;
 
@@ -67,4 +69,37 @@ fn a_member_that_can_catch_up_from_the_log_owes_no_snapshot() {
         duty.cluster.raft.quirks.trailing_bytes = Some(kept_bytes);
         assert_eq!(Run::new(&duty).judge().assess().expectations[0].verdict, wanted);
     }
+}
+
+/// Squall's Raft, but it panics at each restart.
+struct Fragile;
+
+impl Software for Fragile {
+    fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        assert_eq!(boot.now.nanos(), 0, "it has restarted");
+        RaftSoftware.boot(boot, out)
+    }
+
+    fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
+        RaftSoftware.classify(kind, payload)
+    }
+
+    fn kind_name(&self, kind: u8) -> &'static str {
+        RaftSoftware.kind_name(kind)
+    }
+}
+
+#[test]
+fn a_panic_before_a_duty_is_a_scenario_that_can_be_read() {
+    let text = r#"(format: 1, name: "restarts", duration: "9s", cluster: (voters: 3), clients: (count: 1),
+        storm: [(during: ("0s", "8s"), every: "100ms", for: "10ms", do: Crash(Random))], settle: (from: "8s"))"#;
+    let (mut drawn, _) = scenario::read(text).unwrap_or_else(|errors| panic!("{errors}"));
+    drawn.cluster.implementation = adapters::hand_in(&Fragile);
+
+    let tested = Tested { timers: Timers::Drawn, bound: None };
+    let Some(Outcome::Missed(missed)) = demand(&drawn, 1, tested, false) else { panic!("it panics") };
+    let (mut plan, assessment) = *missed;
+    assert_eq!(assessment.verdict, RunVerdict::Panicked);
+    plan.cluster.implementation = squall_core::plan::Implementation::Squall;
+    assert!(scenario::read(&scenario::write(&plan)).is_ok(), "{}", scenario::write(&plan));
 }

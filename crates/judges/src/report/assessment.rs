@@ -107,19 +107,26 @@ impl Assessment {
             simulated: end.since(Time::ZERO),
             events: outcome.events,
         };
-        let first_broken = assessment.first_violation().map(|(rule, _)| rule);
-        assessment.first_mistake = first_broken.and_then(|rule| judges.first_mistake(rule)).map(Box::new);
+
+        // One record may be a wrong step and do harm. The step then says more about the bug.
+        let record = assessment.first_violation().map(|(_, violation)| violation.record);
+        let broken = assessment.violations().filter(|(_, violation)| Some(violation.record) == record);
+        let mistakes = broken.filter_map(|(rule, _)| judges.first_mistake(rule));
+        assessment.first_mistake = mistakes.min_by_key(|mistake| !mistake.is_wrong_step()).map(Box::new);
         assessment
     }
 
     /// The first violation that fails the run, with the name of its rule. An expected or waived one does not.
     /// If there are several at one record, the first in the order of properties.
     pub fn first_violation(&self) -> Option<(&'static str, &Violation)> {
-        let violated = self.checks.iter().filter_map(|check| match &check.verdict {
+        self.violations().min_by_key(|(_, violation)| violation.record)
+    }
+
+    fn violations(&self) -> impl Iterator<Item = (&'static str, &Violation)> {
+        self.checks.iter().filter_map(|check| match &check.verdict {
             Verdict::Violated(violation) if self.excuse(check).is_none() => Some((check.name, violation)),
             _ => None,
-        });
-        violated.min_by_key(|(_, violation)| violation.record)
+        })
     }
 
     /// Takes this as the only run of its scenario. It is no pass then if it left a part untested.
