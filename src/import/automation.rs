@@ -1,4 +1,4 @@
-//! Finds what restarts or removes servers by itself, and writes it as storms that belong to the cluster.
+//! Finds what restarts, empties or removes servers by itself, and writes it as storms that belong to the cluster.
 
 use super::layout::Layout;
 use super::sections::{self, Section};
@@ -11,10 +11,18 @@ const RESTART: Duration = Duration::from_secs(2);
 
 /// A storm of the scenario.
 pub(super) struct Rule {
-    /// The state of a node that it reacts to. Each has at most one rule.
-    state: NodeState,
+    /// The state of a node that it waits for, if any. Each has at most one rule.
+    state: Option<NodeState>,
     pub(super) text: String,
     pub(super) origin: String,
+}
+
+/// How Autopilot removes dead servers.
+pub(super) struct Cleanup {
+    /// The time for which a server may be down.
+    pub(super) after: Duration,
+    /// The fewest voters that it leaves.
+    pub(super) min_quorum: u64,
 }
 
 /// A probe of Kubernetes. Its times are in seconds.
@@ -77,7 +85,7 @@ pub(super) fn of_probes(
         let text = format!(
             r#"id: "{id}", on: Stays({state}, "{after}"), for: Constant("{RESTART}"), do: Crash(EventNode)"#
         );
-        rules.push(Rule { state, text, origin });
+        rules.push(Rule { state: Some(state), text, origin });
     };
     let first_look = |probe: Probe| Duration::from_secs(probe.delay).saturating_add(probe.patience());
     if let Some(Value { value, origin }) = &startup {
@@ -157,61 +165,90 @@ fn needs_leader(system: System, probe: &Section<'_>) -> bool {
         "health" => !has("serializable=true"),
         "readyz" => !has("exclude=linearizable_read"),
         "readyz/linearizable_read" => true,
-        _ => command.contains("endpoint health") || command.contains("bitnami/scripts/etcd/healthcheck.sh"),
+        _ => {
+            let reads =
+                command.contains("etcdctl") && command.contains(" get ") && !command.contains("consistency");
+            reads
+                || command.contains("endpoint health")
+                || command.contains("bitnami/scripts/etcd/healthcheck.sh")
+        }
     }
+}
+
+/// The rule for servers whose data are on volumes that don't outlast them. If a tool `readmits` a member that
+/// is empty, only the loss of all at once does harm.
+pub(super) fn of_temporary_volume(place: &str, readmits: bool) -> Rule {
+    let (event, target, assumed) = if readmits {
+        (r#"InState(state: Down, lasting: "1s")"#, "All", "servers that are all down get new volumes")
+    } else {
+        ("NodeCrashed", "EventNode", "a server that goes down gets a new volume")
+    };
+    let text = format!(r#"id: "lost volume", on: {event}, for: Constant("1ms"), do: Wipe({target})"#);
+    Rule { state: None, text, origin: format!("{place} (assumed: {assumed})") }
 }
 
 /// Adds the rules by which Autopilot removes a failed server, and lets it in again once it is back. It keeps
 /// at least `min_quorum` voters, by `adjudicateRemoval` in its `reconcile.go`.
-pub(super) fn clean_up(system: System, min_quorum: &Value<u64>, layout: &Layout, settings: &mut Settings) {
-    let voters = layout.voters.value;
-    if voters < 3 || min_quorum.value >= voters {
+pub(super) fn clean_up(system: System, cleanup: &Value<Cleanup>, layout: &Layout, settings: &mut Settings) {
+    let (Cleanup { after, min_quorum }, voters) = (&cleanup.value, layout.voters.value);
+    if voters < 3 || *min_quorum >= voters {
         return;
     }
 
     // A rule can neither count the voters, nor tell a server that is back from one that never votes.
-    if min_quorum.value > voters / 2 + 1 || layout.learners.is_some() {
+    if *min_quorum > voters / 2 + 1 || layout.learners.is_some() {
         settings.note_unsimulated("the removal of dead servers");
         return settings.warn(format!(
             "{}: the removal of dead servers is not simulated with servers that don't vote, or with a \
              min_quorum above the quorum",
-            min_quorum.origin
+            cleanup.origin
         ));
     }
 
-    // Gossip has to find the server failed, and Autopilot looks every 10 s. Nomad has the timers for a WAN.
-    let failed = if system == System::Nomad { "50s" } else { "20s" };
-    let rules = [
-        ("cleanup", NodeState::Down, failed, "while: Voter, do: Remove", &*min_quorum.origin),
-        (
-            "rejoining",
-            NodeState::NoMember,
-            "1s",
-            "while: Up, do: AddLearner",
-            "a server that is back joins again",
-        ),
-        (
-            "promotion",
-            NodeState::Learner,
-            "5s",
-            "while: Serving, do: Promote",
-            "and Autopilot gives it its vote",
-        ),
-    ];
-    settings.automate(rules.map(|(id, state, time, action, origin)| Rule {
-        state,
+    let rule = |id, state, time: Duration, action, origin: &str| Rule {
+        state: Some(state),
         text: format!(r#"id: "{id}", on: Stays({state}, "{time}"), {action}(EventNode)"#),
         origin: origin.into(),
-    }));
+    };
+    settings.automate([rule(
+        "cleanup",
+        NodeState::Down,
+        *after,
+        "while: Voter, do: Remove",
+        &cleanup.origin,
+    )]);
+
+    // A server of Vault that was removed needs an operator to join again.
+    if system != System::Vault {
+        let [soon, stable] = [1, 5].map(Duration::from_secs);
+        settings.automate([
+            rule(
+                "rejoining",
+                NodeState::NoMember,
+                soon,
+                "while: Up, do: AddLearner",
+                "a server that is back joins again",
+            ),
+            rule(
+                "promotion",
+                NodeState::Learner,
+                stable,
+                "while: Serving, do: Promote",
+                "and Autopilot gives it its vote",
+            ),
+        ]);
+    }
 }
 
 impl Settings {
-    /// Adds rules that all servers get. If servers differ, the first counts.
-    pub(super) fn automate(&mut self, rules: impl IntoIterator<Item = Rule>) {
+    /// Adds rules that all servers get. If servers differ, the first counts. Returns whether any is new.
+    pub(super) fn automate(&mut self, rules: impl IntoIterator<Item = Rule>) -> bool {
+        let before = self.automation.len();
         for rule in rules {
             if self.automation.iter().all(|known| known.state != rule.state) {
                 self.automation.push(rule);
             }
         }
+        self.automation.len() > before
     }
 }

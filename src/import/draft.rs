@@ -1,6 +1,6 @@
 //! Writes an imported cluster as a scenario, with the origin of each value above it.
 
-use super::automation::Rule;
+use super::automation::{Cleanup, Rule};
 use super::example_test::ExampleTest;
 use super::layout::{ASSUMED, Layout};
 use super::members::Member;
@@ -41,8 +41,8 @@ pub(super) struct Server {
     pub(super) without_fsync: Option<String>,
     /// The field `disk`, if Raft waits for its disk although the system's default is not to.
     pub(super) blocking_disk: Option<Field>,
-    /// If it removes dead servers: the fewest voters that it leaves.
-    pub(super) min_quorum_of_cleanup: Option<Value<u64>>,
+    /// None unless it removes dead servers.
+    pub(super) cleanup: Option<Value<Cleanup>>,
     /// Where the real system differs from the scenario.
     pub(super) differences: Vec<&'static str>,
 }
@@ -91,7 +91,7 @@ impl Server {
             options: Vec::new(),
             without_fsync: None,
             blocking_disk: None,
-            min_quorum_of_cleanup: None,
+            cleanup: None,
             differences: Vec::new(),
         }
     }
@@ -223,7 +223,7 @@ pub(super) fn adapt(
     let stretch = Stretch::new(usual.default_timeout, usual.shortest_timeout());
     let mut rest = format!("Network, load, faults and expectations are {origin}, which is written for etcd.");
     if !settings.automation.is_empty() {
-        rest += " It has no probes, and no removal of dead servers.";
+        rest += " It has no probes, no removal of dead servers, and no loss of volumes.";
     }
     if stretch.goal > 1.0 {
         rest +=

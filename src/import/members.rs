@@ -2,8 +2,8 @@
 //!
 //! A *part* is a file, a document of YAML, a service of Compose, a host of TiUP, or a command or a
 //! here-document in a script. Parts that give the same name to a server are one member, and so are a service
-//! and the files that it mounts. Where names tell no servers apart, workloads, whole files or zones do. The
-//! other parts are shared by all.
+//! and the files that it mounts. Where names tell no servers apart, workloads, whole files, addresses or zones
+//! do. The other parts are shared by all.
 
 use super::detect::is_typical;
 use super::labels::{self, Force};
@@ -237,8 +237,8 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
     Ok(members)
 }
 
-/// A member for each workload, or else each whole file, or else each part with its own zone, if there are
-/// several.
+/// A member for each workload, or else each whole file, or else each command with its own address, or else each
+/// part with its own zone, if there are several.
 fn without_names(settings: &Settings, system: System, named: &[Member]) -> Option<Vec<Member>> {
     let member = |place, parts| Member { name: None, place, parts, is_voter: true };
     let workloads = workloads::all(system, settings);
@@ -251,6 +251,13 @@ fn without_names(settings: &Settings, system: System, named: &[Member]) -> Optio
         if named.iter().flat_map(|member| &member.parts).all(is_whole) {
             return Some(files.into_iter().map(|file| member(file.place(), vec![file.part])).collect());
         }
+    }
+
+    let is_address = |setting: &&Setting| setting.entry.form.is_flag() && setting.entry.key == "bind";
+    let bound = Vec::from_iter(settings.all().filter(is_address));
+    let addresses = BTreeSet::from_iter(bound.iter().map(|setting| &setting.entry.value));
+    if bound.len() > 1 && addresses.len() == bound.len() && named.is_empty() && workloads.is_empty() {
+        return Some(bound.into_iter().map(|setting| member(setting.place(), vec![setting.part])).collect());
     }
 
     let mut stated: Vec<_> = settings.all().flat_map(|setting| labels::in_setting(system, setting)).collect();

@@ -106,8 +106,8 @@ pub(crate) fn scenario(
     let mut servers = Vec::from_iter(members.into_iter().zip(servers));
     let mut layout = Layout::new(system, &servers, &survey, &mut settings);
 
-    if let Some(min_quorum) = &draft::most_common(&servers).min_quorum_of_cleanup {
-        automation::clean_up(system, min_quorum, &layout, &mut settings);
+    if let Some(cleanup) = &draft::most_common(&servers).cleanup {
+        automation::clean_up(system, cleanup, &layout, &mut settings);
     }
 
     let unused = Unused::find(system, files, &settings, &servers, Some(&layout));

@@ -855,7 +855,7 @@ impl Settings {
         let place = self.own().find(|setting| is_unknown(setting)).map(Setting::place);
         if let Some(place) = place {
             self.warn(format!(
-                "{place}: Squall does not expand variables, so this value of {key} is not taken. Check `voters`"
+                "{place}: Squall does not expand variables, so this value of {key} is not taken. Check the scenario"
             ));
             self.dismiss(is_unknown);
         }

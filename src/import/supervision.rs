@@ -1,4 +1,4 @@
-//! Names the checks, limits and volumes around a server that affect availability and are not simulated.
+//! Finds the checks, limits and volumes around a server that affect availability.
 
 use super::members::Part;
 use super::sections::{self, Section};
@@ -8,7 +8,7 @@ use super::{automation, mounts};
 use squall_core::plan::System;
 use std::path::Path;
 
-/// The name of something that is not simulated, and its risk.
+/// The name of something around a server, and its risk.
 type Risk = (&'static str, String);
 
 /// The folders at which Linux mounts a `tmpfs`, by file-hierarchy(7).
@@ -17,7 +17,7 @@ const IN_MEMORY: [&str; 3] = ["/dev/shm", "/run", "/var/run"];
 const LOST_DATA: (&str, &str) =
     ("the temporary data volume", "is empty once a pod is replaced, so the server loses its log");
 
-/// Takes the probes of the member with these parts. Warns of what else surrounds it, once for each kind.
+/// Takes the probes and volumes of the member with these parts. Warns of what else surrounds it, once for each kind.
 pub(super) fn take(system: System, reading: &Reading, parts: &[Part], settings: &mut Settings) {
     let own = sections::of_server(system, settings.of_member(parts));
     let of_sections =
@@ -26,6 +26,13 @@ pub(super) fn take(system: System, reading: &Reading, parts: &[Part], settings: 
 
     let risks: Vec<(String, Risk)> =
         of_sections.chain(of_values).chain(data_in_memory(system, &own)).collect();
+
+    // Bitnami's image replaces a member that starts without its data, by its `libetcd.sh`.
+    let is_of_bitnami = |setting: &&Setting| {
+        setting.name.ends_with("persistence.enabled") || setting.entry.value.contains("bitnami")
+    };
+    let readmits = system == System::Etcd && own.iter().any(is_of_bitnami);
+
     let (rules, warning) = automation::of_probes(system, &own, reading.probes.as_ref());
     if settings.automation.is_empty() {
         warning.into_iter().for_each(|warning| settings.warn(warning));
@@ -33,7 +40,11 @@ pub(super) fn take(system: System, reading: &Reading, parts: &[Part], settings: 
     settings.automate(rules);
 
     for (place, (name, effect)) in risks {
-        if settings.note_unsimulated(name) {
+        if name == LOST_DATA.0 {
+            if settings.automate([automation::of_temporary_volume(&place, readmits)]) {
+                settings.warn(format!("{place}: {name} {effect}"));
+            }
+        } else if settings.note_unsimulated(name) {
             settings.warn(format!("{place}: {name} is not simulated. It {effect}"));
         }
     }

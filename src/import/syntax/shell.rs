@@ -114,7 +114,7 @@ pub(super) fn script(letters: &[Letter]) -> Result<(Vec<Entry>, Outcome), Malfor
     let written = entries(&words(&text, first_line));
     let mut entries = match outcome.starts.is_empty() {
         true => without_server(written, &outcome, &text),
-        false => with_servers(written, &outcome),
+        false => [of_autopilot(&written), with_servers(written, &outcome)].concat(),
     };
     entries.extend(outcome.named.iter().map(|(name, line)| Entry::mention(name, *line)));
     for (path, line, is_exported) in &outcome.sources {
@@ -129,6 +129,13 @@ pub(super) fn script(letters: &[Letter]) -> Result<(Vec<Entry>, Outcome), Malfor
         entry.frame = frames.into_iter().find(|word| line.starts_with(word)).unwrap_or_default().into();
     }
     Ok((entries, outcome))
+}
+
+/// The flags with which `autopilot set-config` has dead servers removed. They hold for the whole cluster.
+fn of_autopilot(written: &[Entry]) -> Vec<Entry> {
+    let keys = ["cleanup-dead-servers", "min-quorum", "dead-server-last-contact-threshold"];
+    let flags = written.iter().filter(|entry| entry.form.is_flag() && keys.contains(&entry.key.as_str()));
+    flags.map(|entry| Entry { part: 0, ..entry.clone() }).collect()
 }
 
 /// The settings that are written in a text which starts no server, such as an environment file or a script
@@ -338,6 +345,15 @@ pub(super) fn entries(words: &[Word]) -> Vec<Entry> {
         // The word after these flags looks like a setting, but was already read as the flag's value.
         let flag = before.trim_start_matches('-');
         if flag == ETCD_ARGUMENT || (flag == "initial-cluster" && word.text.contains("://")) {
+            continue;
+        }
+
+        // Helm takes these as keys of its values.
+        if ["--set", "--set-string"].contains(&before) {
+            let pairs = word.text.split(',').filter_map(|pair| pair.split_once('='));
+            entries.extend(
+                pairs.map(|(key, value)| Entry::new(Syntax::Shell, Form::Key, key, value, word.line)),
+            );
             continue;
         }
 

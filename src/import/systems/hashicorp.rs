@@ -1,6 +1,7 @@
 //! Consul, Nomad and Vault. Each multiplies the timeouts of hashicorp/raft by a number.
 
 use super::super::Mistake;
+use super::super::automation::Cleanup;
 use super::super::draft::Server;
 use super::super::mounts;
 use super::super::release;
@@ -16,6 +17,13 @@ use squall_language::scenario::RealTimers;
 /// The default multiplier of Consul and Vault, and that of Nomad.
 const USUAL_MULTIPLIER: u64 = 5;
 const NOMAD_MULTIPLIER: u64 = 1;
+
+/// The keys of Autopilot's cleanup. Vault has them only as flags of `autopilot set-config`.
+const AUTOPILOT: [&str; 3] = [
+    "autopilot.cleanup_dead_servers",
+    "autopilot.min_quorum",
+    "autopilot.dead_server_last_contact_threshold",
+];
 
 /// A system whose early releases lack the pre-vote of hashicorp/raft 1.7.
 struct LatePreVote {
@@ -71,16 +79,31 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
     }
 
     let pre_vote = Value { value: !disabled.value, ..disabled };
-    let min_quorum_of_cleanup = cleanup(settings)?;
-    let server = Server { voters, min_quorum_of_cleanup, ..scaled(multiplier, USUAL_MULTIPLIER, pre_vote) };
+    let cleanup = cleanup(System::Consul, settings)?;
+    let server = Server { voters, cleanup, ..scaled(multiplier, USUAL_MULTIPLIER, pre_vote) };
     Ok(CONSUL.applied_to(server, reading, settings))
 }
 
-/// The fewest voters that Autopilot leaves, if it removes dead servers. It does by default.
-fn cleanup(settings: &mut Settings) -> Result<Option<Value<u64>>, Mistake> {
-    let is_on = settings.switch("autopilot.cleanup_dead_servers", true)?;
-    let min_quorum = settings.number("autopilot.min_quorum", 0, 0..=u64::MAX)?;
-    Ok(is_on.value.then_some(Value { value: min_quorum.value, origin: is_on.origin }))
+/// How Autopilot removes dead servers, if it does. That is the default, except in Vault.
+fn cleanup(system: System, settings: &mut Settings) -> Result<Option<Value<Cleanup>>, Mistake> {
+    let [switch, least, threshold] = AUTOPILOT;
+    for key in AUTOPILOT {
+        settings.skip_variables(key);
+    }
+    let is_vault = system == System::Vault;
+    let is_on = settings.switch(switch, !is_vault)?;
+    let min_quorum = settings.number(least, if is_vault { 3 } else { 0 }, 0..=u64::MAX)?.value;
+
+    // Gossip has to find the server failed, and Autopilot looks every 10 s. Nomad has the timers for a WAN.
+    let after = match system {
+        System::Vault => {
+            let time = |text: &str| text.parse().map(Duration::from_secs).or_else(|_| text.parse()).ok();
+            settings.value(threshold, Duration::from_secs(24 * 3600), "a time such as \"10m\"", time)?.value
+        }
+        System::Nomad => Duration::from_secs(50),
+        _ => Duration::from_secs(20),
+    };
+    Ok(is_on.value.then_some(Value { value: Cleanup { after, min_quorum }, origin: is_on.origin }))
 }
 
 /// Warns if the services of Compose have neither flags nor a configuration. Consul's image then starts a
@@ -113,9 +136,8 @@ pub(super) fn nomad(reading: &Reading, settings: &mut Settings) -> Result<Server
         multiplier = Value { value: 1, origin: multiplier.origin + ", which means 1" };
     }
     let voters = count(settings, "server.bootstrap_expect")?;
-    let min_quorum_of_cleanup = cleanup(settings)?;
-    let server =
-        Server { voters, min_quorum_of_cleanup, ..scaled(multiplier, NOMAD_MULTIPLIER, assumed_pre_vote()) };
+    let cleanup = cleanup(System::Nomad, settings)?;
+    let server = Server { voters, cleanup, ..scaled(multiplier, NOMAD_MULTIPLIER, assumed_pre_vote()) };
     Ok(NOMAD.applied_to(server, reading, settings))
 }
 
@@ -128,7 +150,8 @@ pub(super) fn vault(reading: &Reading, unseals: bool, settings: &mut Settings) -
     let multiplier = settings.number("raft.performance_multiplier", USUAL_MULTIPLIER, 1..=100)?;
     let voters =
         settings.replicas(&["server.ha.replicas", "server.replica-count", "spec.replicas", "spec.size"]);
-    let server = Server { voters, ..scaled(multiplier, USUAL_MULTIPLIER, assumed_pre_vote()) };
+    let cleanup = cleanup(System::Vault, settings)?;
+    let server = Server { voters, cleanup, ..scaled(multiplier, USUAL_MULTIPLIER, assumed_pre_vote()) };
     let mut server = VAULT.applied_to(server, reading, settings);
     server.differences.push(
         "A new leader of Vault first loads its mounts. With many of them it serves later than in the scenario.",
@@ -145,7 +168,7 @@ pub(super) fn vault(reading: &Reading, unseals: bool, settings: &mut Settings) -
 
 /// Whether a setting lets Vault unseal itself.
 pub(super) fn unseals(setting: &Setting) -> bool {
-    let names_seal = setting.local.split('.').any(|section| section == "seal");
+    let names_seal = setting.local.split('.').any(|section| ["seal", "unseal-config"].contains(&section));
     (names_seal && !setting.local.contains("shamir")) || setting.last() == "vault-seal-type"
 }
 

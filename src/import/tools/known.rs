@@ -244,6 +244,13 @@ const BITNAMI_ETCD_CHART: Tool = Tool {
                  an `ApplyStall` of this length to `faults`",
             ),
         ),
+        (
+            "removeMemberOnContainerTermination=true",
+            Unsimulated(
+                "the hook that removes members",
+                "makes a member that is stopped leave the cluster, and so changes the quorum",
+            ),
+        ),
         ("extraEnvVarsCM", Warning(UNREAD_MAP)),
         (
             "configuration !extraEnvVars.ETCD_CONFIG_FILE !command !args",

@@ -123,6 +123,11 @@ pub(super) fn read(system: System, settings: &mut Settings) -> Result<Reading, M
             );
         }
         settings.narrow_to(&roots);
+        let is_of_set =
+            |setting: &&Setting| (setting.entry.syntax, setting.entry.form) == (Syntax::Shell, Form::Key);
+        let of_set = Vec::from_iter(settings.all().filter(is_of_set).map(|setting| setting.name.clone()));
+        settings.dismiss(|setting| setting.entry.syntax == Syntax::Yaml && of_set.contains(&setting.name));
+
         let reading = tool.apply_rules(system, settings);
 
         // The servers that the tool does not start may be in the other files, as an external etcd is.

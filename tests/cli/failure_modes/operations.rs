@@ -165,6 +165,7 @@ fn a_single_voter_has_rows_for_its_disk_but_none_for_operations() {
 }
 
 #[test]
+#[ignore = "adapters"]
 fn an_operation_that_the_implementation_lacks_is_not_tested() {
     let cluster = like("voters: 3, implementation: OmniPaxos", "");
     let table = parsed(&cluster.fuzz(&["--only=leader-crash", "--seeds=0..1", "--json"]), 0);

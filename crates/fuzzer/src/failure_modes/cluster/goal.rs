@@ -202,7 +202,10 @@ fn can_be_tested(mut expectation: Expectation, plan: &Plan) -> bool {
     // Scripted requests don't come when the drawn faults do.
     let needs_load = limits_share(expectation)
         || matches!(expectation, Downtime { .. } | Progress { .. } | Returns { .. });
+    let names_spare =
+        matches!(expectation, Lag { node: Some(node), .. } if !plan.cluster.members().contains(node));
     if !is_goal(expectation)
+        || names_spare
         || needs_load && plan.clients.as_ref().is_some_and(|clients| clients.only_requests)
     {
         return false;
