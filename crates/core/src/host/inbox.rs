@@ -165,7 +165,7 @@ impl Host {
         wire: &mut Wire<'_, O>,
     ) {
         let frame = wire.frames.get(slot);
-        wire.trace.event(wire.now, self.id.into(), frame.sent, frame.delivered());
+        wire.trace.event_in_place(wire.now, self.id.into(), frame.sent, frame.delivered());
         if waited > Duration::ZERO {
             wire.trace.effect(self.id.into(), Body::Waited { waited, ahead });
             let notable = wire.trace.notable;

@@ -12,7 +12,7 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::time::Time;
 use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
 use squall_fuzzer::runner::{Progress, Run};
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::report::{Judgement, Judges, Report, RunVerdict};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Once the pages of runs have this many bytes together, further rows get none. One has up to about 3 MB.
@@ -123,8 +123,8 @@ fn start_of_figures(row: &Row, testbed: &Testbed) -> Time {
     if row.fails_by_cold_start() { Time::ZERO } else { testbed.schedule.start }
 }
 
-/// A report without evidence and lost writes, each of which may cost another run.
+/// A report without causes, and without evidence and lost writes, each of which may cost another run.
 fn report_for_pictures(plan: &Plan) -> Report {
-    let run = Run::new(plan).without_digest().judge();
+    let run = Run::new(plan).without_digest().judge_with(Judges::new(plan).without_causes());
     Report::new(plan, &run.judges, &run.outcome)
 }

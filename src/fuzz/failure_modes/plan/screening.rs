@@ -57,7 +57,10 @@ impl<'a> Screening<'a> {
         let mut field = Vec::from_iter(promising.into_iter().map(|candidate| (candidate, Trials::default())));
 
         for round in rounds(0..RUNS_OF_SCREENING, sample.size(FRESH_SEEDS)) {
-            if field.is_empty() || round.start >= 2 * FRESH_SEEDS && present.failed() >= TELLING_FAILURES {
+            // No candidate can do better than one that has cured every failure so far.
+            let Some((_, of_best)) = field.first() else { break };
+            let telling = if of_best.failed() == 0 { FEWEST_FAILURES } else { TELLING_FAILURES };
+            if round.start >= 2 * FRESH_SEEDS && present.failed() >= telling {
                 break;
             }
 

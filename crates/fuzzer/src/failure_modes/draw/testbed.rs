@@ -218,6 +218,11 @@ impl Testbed {
         !matches!(row, RowId::Single(mode) if mode.has_reader()) || may_be_stale(&self.plan)
     }
 
+    /// Whether some clients ask only certain nodes, or are beside one.
+    pub(crate) fn has_tied_clients(&self) -> bool {
+        self.plan.groups().iter().any(|group| group.beside.is_some() || group.nodes.is_some())
+    }
+
     /// The names of the sites that a test takes away, or cuts apart.
     pub(crate) fn sites_of(&self, test: Test) -> Vec<&str> {
         let Test::Single(Mode { extent: Extent::Site | Extent::CriticalSite | Extent::TwoSites, .. }, nodes) =

@@ -12,8 +12,8 @@ use squall_core::plan::{Arrival, Implementation};
 const FEWEST_PER_SECOND: f64 = 25.0;
 const FEWEST_PER_TIMEOUT: f64 = 3.0;
 
-/// A smaller divisor would not make up for the runs that check it.
-const LEAST_DIVISOR: u64 = 3;
+/// With a smaller divisor, the time that is saved is not worth having figures of only a few runs.
+const LEAST_DIVISOR: u64 = 12;
 
 /// A run that a table needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -26,7 +26,8 @@ struct Look {
 
 /// The assessment and the judges of a run that lasts at least until `earliest`, and may end early after that.
 pub fn judge_drawn(drawn: &DrawnRun, earliest: Time) -> (Assessment, Judges) {
-    let (assessment, run) = drawn.run_until_decided(earliest.max(drawn.earliest_end()));
+    let (assessment, run) =
+        drawn.decide(Run::new(&drawn.plan).without_digest(), earliest.max(drawn.earliest_end()));
     (assessment, run.judges)
 }
 
@@ -41,12 +42,16 @@ impl DrawnRun {
 
     /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
     pub(super) fn run_until_decided(&self, earliest: Time) -> (Assessment, JudgedRun<'_>) {
+        self.decide(Run::new(&self.plan), earliest)
+    }
+
+    fn decide<'plan>(&self, run: Run<'plan, '_>, earliest: Time) -> (Assessment, JudgedRun<'plan>) {
         let mut checkpoints = self.checkpoints(earliest);
         checkpoints.sort_unstable();
         checkpoints.dedup();
 
         let (mut looks, mut decided) = (Vec::new(), None);
-        let mut run = Run::new(&self.plan).judge_until_decided(&checkpoints, |judges, now| {
+        let mut run = run.judge_until_decided(&checkpoints, |judges, now| {
             let leader = judges.metrics().effective_leader();
             looks.push(Look {
                 at: now,

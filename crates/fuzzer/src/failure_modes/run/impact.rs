@@ -110,13 +110,12 @@ impl Finished<'_> {
             row.rules_out_service() || self.drawn.slows_all() && longest_wait < SLOW_WRITE.nanos() / 2;
 
         // Most runs spare clients that are tied to some nodes, so a few without harm prove little.
-        let has_tied_clients =
-            testbed.plan.groups().iter().any(|group| group.beside.is_some() || group.nodes.is_some());
+        let is_hit = has_election || testbed.has_tied_clients();
         let margin = if !testbed.can_matter(row) {
             Margin::Untouched
         } else if used_ppb > WHOLE / 2 && !is_exempt {
             Margin::Narrow
-        } else if has_election || has_tied_clients || groups.iter().any(|group| group.served_ppb < WHOLE) {
+        } else if is_hit || groups.iter().any(|group| group.served_ppb < WHOLE) {
             Margin::Disturbed
         } else {
             Margin::Untouched
@@ -134,7 +133,7 @@ impl Finished<'_> {
             warm_served_ppb: Some(self.of_goal(self.drawn.schedule.start).served_ppb),
             fault_ns: Some(during.length().nanos()),
             margin,
-            used_ppb,
+            used_ppb: if is_exempt { 0 } else { used_ppb },
             sequential_rate: None,
         }
     }

@@ -20,15 +20,13 @@ use std::iter::once;
 /// A test gets one run of each stage at a time.
 const BATCH: usize = STAGES.len();
 
-/// The runs for a test that has not failed, by the margin of its runs. A failure in a tenth of all runs
-/// escapes 40 runs in 1.5 % of the tables.
-const fn runs_needed(margin: Margin) -> usize {
-    match margin {
-        Margin::Untouched => 12,
-        Margin::Disturbed => 40,
-        Margin::Narrow => 80,
-    }
-}
+/// The fewest runs for a test that passes, and the most.
+const FEWEST_RUNS: usize = 12;
+const MOST_RUNS: usize = 80;
+
+/// The fewest for a test that may fail without any run coming near a limit. A failure in a tenth of all runs
+/// escapes them in 1.5 % of the tables.
+const RUNS_WITHOUT_WARNING: usize = 40;
 
 /// The runs for a test that has failed. Fewer could not show later whether it got worse.
 const RUNS_OF_WEAK_TEST: usize = 20;
@@ -40,8 +38,9 @@ const MOST_ROUNDS: u64 = 1_000;
 /// seconds of one processor.
 const EVENTS_AS_WRITTEN: u64 = 10_000_000;
 
-/// Further runs may exceed the worst one by this many times its distance from the upper quartile.
-const REACH_OF_TAIL: u64 = 2;
+/// After `n` runs, further ones may exceed the worst by its distance from the lower quartile, times this
+/// number over `n`.
+const REACH: u64 = 36;
 
 /// Whether a table from the `first` seed on has a use for this one. All rows are measured against runs
 /// without a fault, so it makes a few of these even if their row is not asked for.
@@ -53,7 +52,7 @@ fn has_use_for(testbed: &Testbed, seed: u64, first: u64) -> bool {
 
 /// About as many runs with the full load as take the time of a testbed's default table.
 pub fn usual_runs(testbed: &Testbed) -> u64 {
-    let (all, paired) = (runs_needed(Margin::Disturbed) as u64, PAIRED_RUNS as u64);
+    let (all, paired) = (2 * FEWEST_RUNS as u64, PAIRED_RUNS as u64);
     let asked = testbed.tests.iter().filter(|test| testbed.is_asked(test.row()));
     asked
         .map(|test| {
@@ -78,7 +77,7 @@ impl Table {
             let own = runs.iter().filter(|(seed, _)| seed % round == first_of_test % round);
             let loads =
                 Loads::new(own.clone().map(|(_, run)| run).filter(|run| failures.admit(run, &excuses)));
-            if !is_in_doubt(&[&loads.full, loads.further_passes()].concat()) {
+            if !is_in_doubt(&[&loads.full, loads.further_passes()].concat(), testbed) {
                 continue;
             }
 
@@ -106,7 +105,7 @@ impl Table {
     pub(crate) fn next_runs_as_written(&self, testbed: &Testbed, first: u64, most: u64) -> Vec<RunRequest> {
         let runs = Vec::from_iter(self.as_written.iter().map(|(_, run)| run));
         let cost = runs.iter().map(|run| run.cost).fold(0, u64::saturating_add);
-        if !testbed.is_asked(RowId::AsWritten) || cost > EVENTS_AS_WRITTEN || !is_in_doubt(&runs) {
+        if !testbed.is_asked(RowId::AsWritten) || cost > EVENTS_AS_WRITTEN || !is_in_doubt(&runs, testbed) {
             return Vec::new();
         }
 
@@ -119,34 +118,42 @@ impl Table {
     }
 }
 
-/// How near some runs of one test come to the goal's limit. Runs that all take about the same are not near
-/// it, even if that is more than half.
-pub(crate) fn margin_of(runs: &[&Observation]) -> Option<Margin> {
-    // Fewer operations notice the end of an outage later, which would widen the spread.
-    let impacts = runs.iter().filter(|run| !run.is_thin).flat_map(|run| &run.impact);
-    let narrowest = impacts.clone().map(|impact| impact.margin).max()?;
-
-    let used = sorted(impacts.map(|impact| impact.used_ppb));
-    let (worst, upper_quartile) = (*used.last()?, percentile(&used, 750)?);
-    let may_reach_limit = worst + REACH_OF_TAIL * (worst - upper_quartile) >= WHOLE;
-    Some(if may_reach_limit { narrowest } else { narrowest.min(Margin::Disturbed) })
-}
-
-fn is_in_doubt(runs: &[&Observation]) -> bool {
-    let Some(margin) = margin_of(runs) else {
-        return true;
-    };
+/// Whether further runs of a test may change its verdict.
+fn is_in_doubt(runs: &[&Observation], testbed: &Testbed) -> bool {
+    let Some(first) = runs.first() else { return true };
 
     // An overload takes the most events, and decides nothing if its capacity is only assumed.
     if runs.iter().all(|run| run.is_assumed) {
-        return runs.len() < runs_needed(Margin::Untouched);
+        return runs.len() < BATCH;
     }
 
     // A run that fails without its fault says nothing about the mode, and if all do, no more runs will.
     if runs.iter().any(|run| run.failed() && !run.fails_without_fault()) {
         return runs.len() < RUNS_OF_WEAK_TEST;
     }
-    !runs.iter().all(|run| run.failed()) && runs.len() < runs_needed(margin)
+    if runs.iter().all(|run| run.failed()) {
+        return false;
+    }
+
+    // Each run of pairs has other faults. Their row has two tests, which share its runs.
+    let is_of_pairs = first.row == RowId::TwoFaults;
+    let count = runs.len() * if is_of_pairs { 2 } else { 1 };
+    let impacts = Vec::from_iter(runs.iter().flat_map(|run| &run.impact));
+    let touched = Vec::from_iter(impacts.iter().filter(|impact| impact.margin > Margin::Untouched));
+    if touched.is_empty() {
+        return count < FEWEST_RUNS;
+    }
+
+    let fewest = if is_of_pairs || !fails_gradually(testbed) { RUNS_WITHOUT_WARNING } else { FEWEST_RUNS };
+    let used = sorted(impacts.iter().map(|impact| impact.used_ppb));
+    let (worst, low) = (used[used.len() - 1], percentile(&used, 250).unwrap_or(0));
+    count < fewest || count < MOST_RUNS && worst + (worst - low) * REACH / count as u64 >= WHOLE
+}
+
+/// Whether runs come near a limit before any fails. That does not hold for bugs and overloads, nor for
+/// clients that are tied to some nodes, which most runs spare.
+fn fails_gradually(testbed: &Testbed) -> bool {
+    testbed.may_get_fewer_operations() && testbed.goal.limits_outages() && !testbed.has_tied_clients()
 }
 
 #[cfg(test)]
@@ -158,11 +165,14 @@ mod tests {
     use crate::failure_modes::run::observation::RunResult;
     use squall_judges::report::RunVerdict;
 
-    /// A cluster without clients, whose own seed is 2. Its table has only the row of this name.
-    fn testbed(row: &str) -> Testbed {
-        let text = r#"(format: 1, name: "x", seed: 2, duration: "5s", cluster: (voters: 3))"#;
-        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
-        Testbed { only: vec![RowId::named(row).expect("a row")], ..Testbed::new(&plan, text, None) }
+    const GOAL: &str = r#"clients: (count: 2), expect: [Downtime(at_most: "1s")]"#;
+
+    /// A cluster with these fields, whose own seed is 2. Its table has only the row of this name.
+    fn testbed(row: &str, fields: &str) -> Testbed {
+        let text =
+            format!(r#"(format: 1, name: "x", seed: 2, duration: "5s", cluster: (voters: 3), {fields})"#);
+        let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
+        Testbed { only: vec![RowId::named(row).expect("a row")], ..Testbed::new(&plan, &text, None) }
     }
 
     /// A run that passed, and used this percentage of a limit.
@@ -217,8 +227,8 @@ mod tests {
     }
 
     /// The seeds that a table from seed 0 on gives to a row, if the nth run of each row has this outcome.
-    fn seeds_of(row: &str, outcome: impl Fn(usize) -> Observation) -> Vec<u64> {
-        let (testbed, mut table) = (testbed(row), Table::default());
+    fn seeds_of(row: &str, fields: &str, outcome: impl Fn(usize) -> Observation) -> Vec<u64> {
+        let (testbed, mut table) = (testbed(row, fields), Table::default());
         let seeds = |table: &Table, row| {
             Vec::from_iter(table.all_runs().filter(|(_, run)| run.row == row).map(|(seed, _)| *seed))
         };
@@ -233,50 +243,53 @@ mod tests {
     }
 
     fn runs(outcome: impl Fn(usize) -> Observation) -> usize {
-        seeds_of("leader-crash", outcome).len()
+        seeds_of("leader-crash", GOAL, outcome).len()
     }
 
     #[test]
     fn a_row_that_passes_gets_more_runs_the_nearer_it_may_come_to_a_limit() {
         assert_eq!(runs(|_| passed(Margin::Untouched, 0)), 12);
-        assert_eq!(runs(|_| passed(Margin::Disturbed, 30)), 40);
-        assert_eq!(runs(|_| passed(Margin::Narrow, 60)), 40, "runs that all take the same");
+        assert_eq!(runs(|_| passed(Margin::Narrow, 90)), 12, "runs that all take the same");
 
-        // The worst run is 10 or 20 points above the others, and further ones may add twice that.
-        let with_worst = |percent| runs(|nth| passed(Margin::Narrow, if nth == 0 { percent } else { 60 }));
-        assert_eq!([with_worst(70), with_worst(80)], [40, 80]);
+        let with_worst = |percent| runs(|nth| passed(Margin::Disturbed, if nth == 0 { percent } else { 10 }));
+        assert_eq!([30, 50, 60, 80].map(with_worst), [12, 32, 48, 80]);
     }
 
     #[test]
-    fn one_disturbed_run_is_enough_to_ask_for_more() {
+    fn a_row_that_may_fail_without_warning_gets_more_runs_once_one_is_disturbed() {
+        let tied = GOAL.replace("count: 2", r#"count: 2, groups: [(name: "app", count: 1, beside: 1)]"#);
         let margin = |nth| if nth == 11 { Margin::Disturbed } else { Margin::Untouched };
-        assert_eq!(runs(|nth| passed(margin(nth), 0)), 40);
+        for fields in ["clients: (count: 2)", &tied] {
+            assert_eq!(seeds_of("leader-crash", fields, |nth| passed(margin(nth), 0)).len(), 40, "{fields}");
+        }
+        assert_eq!(seeds_of("two-faults", GOAL, |_| passed(Margin::Disturbed, 0)).len(), 40);
     }
 
     #[test]
     fn a_failure_ends_a_row_once_it_has_enough_runs_for_a_baseline() {
-        let failing_at =
-            |at| runs(|nth| if nth == at { failed(false) } else { passed(Margin::Disturbed, 30) });
+        let passing = |nth: usize| passed(Margin::Narrow, 50 + 10 * (nth as u64 % 4));
+        let failing_at = |at| runs(|nth| if nth == at { failed(false) } else { passing(nth) });
         assert_eq!([failing_at(0), failing_at(25)], [20, 28]);
     }
 
     #[test]
     fn failures_that_say_nothing_about_the_fault_get_few_runs() {
         assert_eq!(runs(|_| failed(true)), BATCH);
-        assert_eq!(runs(|_| Observation { is_assumed: true, ..failed(false) }), 12);
+        assert_eq!(runs(|_| Observation { is_assumed: true, ..failed(false) }), BATCH);
     }
 
     #[test]
     fn a_row_gets_its_seed_of_each_round() {
-        let testbed = testbed("leader-crash");
+        let testbed = testbed("leader-crash", GOAL);
         let first = testbed.tests_of(testbed.only[0])[0];
         let expected = Vec::from_iter((0..12).map(|round| first + round * testbed.seeds_per_round()));
-        assert_eq!(seeds_of("leader-crash", |_| passed(Margin::Untouched, 0)), expected);
+        assert_eq!(seeds_of("leader-crash", GOAL, |_| passed(Margin::Untouched, 0)), expected);
     }
 
     #[test]
     fn the_file_as_written_runs_first_with_its_own_seed_and_no_more_if_that_is_costly() {
-        let seeds = |cost| seeds_of("as-written", |_| Observation { cost, ..passed(Margin::Untouched, 0) });
+        let seeds =
+            |cost| seeds_of("as-written", GOAL, |_| Observation { cost, ..passed(Margin::Untouched, 0) });
         assert_eq!(seeds(1), [2, 0, 1, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
         assert_eq!(seeds(EVENTS_AS_WRITTEN + 1), [2]);
     }

@@ -4,15 +4,15 @@
 //! only if the full one is no harder. **Thin runs only ever add to a pass.** No figure, failure or saved run
 //! comes from one, and once one comes near a limit, all are set aside and their seeds get the full load.
 
-use super::next_runs::margin_of;
 use super::row_impact::NOTABLE_LOSS_PPB;
+use crate::failure_modes::draw::drawn_run::STAGES;
 use crate::failure_modes::run::impact::{Impact, Margin, WHOLE};
 use crate::failure_modes::run::measurement::{Figure, values_by_figure};
 use crate::failure_modes::run::observation::Observation;
 use squall_judges::report::RunVerdict;
 
-/// This many seeds of a test run with both loads.
-pub(crate) const PAIRED_RUNS: usize = 8;
+/// This many seeds of a test run with both loads, one for each stage.
+pub(crate) const PAIRED_RUNS: usize = STAGES.len();
 
 /// Outages may be a quarter longer with the full load, so a thin run may use only this share of a limit.
 const MOST_OF_LIMIT_PPB: u64 = WHOLE / 5 * 4;
@@ -35,7 +35,6 @@ impl<'a> Loads<'a> {
         let has_room = |run: &Impact| run.margin < Margin::Narrow || run.used_ppb <= MOST_OF_LIMIT_PPB;
         self.full.len() == PAIRED_RUNS
             && all.iter().all(|run| run.result.verdict == RunVerdict::Pass)
-            && margin_of(&self.full) == Some(Margin::Disturbed)
             && take_one_course(&self.full)
             && all.iter().flat_map(|run| &run.impact).all(has_room)
             && self.thin.get(..PAIRED_RUNS).is_none_or(|paired| !is_harder(&self.full, paired))
