@@ -111,14 +111,6 @@ pub enum Meant {
     Profile(Box<Profile>),
 }
 
-/// Reads a scenario or a profile, whichever the text is.
-///
-/// # Errors
-/// As of [`read`].
-pub fn read_either(text: &str) -> Result<(Meant, Vec<Warning>), Errors> {
-    read_either_for(text, None, &no_files)
-}
-
 /// Reads a scenario or a profile, a scenario as if it asked for this implementation. `fetch` gives the files
 /// that a profile mixes in.
 ///
