@@ -94,7 +94,8 @@ def module() -> str:
 
 def build_of(target: str) -> str:
     """The command that builds tests in the example's crate, which has the test profile of the guide."""
-    return f"env -C {EXAMPLE} CARGO_TARGET_DIR={ROOT}/target/tokio-raft cargo test --quiet --locked --no-run {target}"
+    environment = f"env -C {EXAMPLE} CARGO_TARGET_DIR={ROOT}/target/tokio-raft"
+    return f"{environment} cargo test --quiet --locked --no-run {target}"
 
 
 def test(target: str, name: str, seeds: int) -> str:
