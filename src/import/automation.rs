@@ -1,4 +1,4 @@
-//! Finds what restarts, empties or removes servers by itself, and writes it as storms that belong to the cluster.
+//! Finds what restarts, empties or removes servers by itself, and writes it as storms of the cluster.
 
 use super::layout::Layout;
 use super::sections::{self, Section};

@@ -2,8 +2,8 @@
 //!
 //! A *part* is a file, a document of YAML, a service of Compose, a host of TiUP, or a command or a
 //! here-document in a script. Parts that give the same name to a server are one member, and so are a service
-//! and the files that it mounts. Where names tell no servers apart, workloads, whole files, addresses or zones
-//! do. The other parts are shared by all.
+//! and the files that it mounts. Where names tell no servers apart, workloads, whole files, addresses or
+//! zones do. The other parts are shared by all.
 
 use super::detect::is_typical;
 use super::labels::{self, Force};
@@ -237,8 +237,8 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
     Ok(members)
 }
 
-/// A member for each workload, or else each whole file, or else each command with its own address, or else each
-/// part with its own zone, if there are several.
+/// A member for each workload, or else each whole file, or else each command with its own address, or else
+/// each part with its own zone, if there are several.
 fn without_names(settings: &Settings, system: System, named: &[Member]) -> Option<Vec<Member>> {
     let member = |place, parts| Member { name: None, place, parts, is_voter: true };
     let workloads = workloads::all(system, settings);

@@ -17,7 +17,7 @@ const IN_MEMORY: [&str; 3] = ["/dev/shm", "/run", "/var/run"];
 const LOST_DATA: (&str, &str) =
     ("the temporary data volume", "is empty once a pod is replaced, so the server loses its log");
 
-/// Takes the probes and volumes of the member with these parts. Warns of what else surrounds it, once for each kind.
+/// Takes the probes and volumes of the member with these parts. Warns once of each other thing around it.
 pub(super) fn take(system: System, reading: &Reading, parts: &[Part], settings: &mut Settings) {
     let own = sections::of_server(system, settings.of_member(parts));
     let of_sections =

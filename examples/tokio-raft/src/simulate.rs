@@ -84,3 +84,9 @@ fn it_survives_random_faults() {
 fn squall() -> std::process::ExitCode {
     squall::cli::test_with("tokio-raft", &RAFT)
 }
+
+#[cfg(not(feature = "commands"))]
+#[test]
+fn squall() {
+    assert!(std::env::args().all(|word| word != "--"), "a command needs `cargo test --features commands`");
+}

@@ -15,6 +15,7 @@ use squall_core::collections::SharedSort;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
+use squall_core::trace::Setting;
 use squall_fuzzer::runner::{Proof, Proven, Relief};
 use squall_judges::report::format::{count, counted, moment, percent, short};
 use squall_judges::report::{Lag, Report, Source};
@@ -183,6 +184,7 @@ fn why_without_refuted(report: &Report, story: &Story<'_>, proofs: &Proofs) -> O
             Source::Fault(fault) if !proofs.refutes(fault) => {
                 causes.push(format!("the fault {}", words::suspect(report, fault)));
             }
+            Source::Setting(Setting::Software) => causes.push("the software itself".into()),
             Source::Setting(setting) => causes.push(format!("the setting {}", serde_json::json!(setting))),
             _ => {}
         }

@@ -46,6 +46,10 @@ const PROGRESS_EVERY: Duration = Duration::from_secs(30);
 /// call.
 const LEARNED_REPEATED: u64 = 250;
 
+/// The note in a finding of software that was handed in, which its file can't name.
+const RUNS_WITH_OWN_SOFTWARE: &str =
+    "// Run it from your tests: the program `squall` would run its own Raft.\n";
+
 /// The note in a finding that has passed when it was repeated.
 const FAILS_SOMETIMES: &str = "\
 // It fails only sometimes, so it was not shrunk. Look for a rule or a state that depends on something
@@ -401,7 +405,8 @@ impl Storm {
         // No program could load software that was handed in, so the file names none.
         let mut portable = smallest.clone();
         portable.cluster.implementation = Implementation::default();
-        let text = head + note + &scenario::write(&portable);
+        let whose = if self.software.is_some() { RUNS_WITH_OWN_SOFTWARE } else { "" };
+        let text = head + note + whose + &scenario::write(&portable);
         Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
     }
 

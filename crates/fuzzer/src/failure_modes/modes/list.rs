@@ -300,7 +300,7 @@ pub(crate) static MODES: [Mode; 47] = [
     ),
     operation(
         "dead-member-replaced",
-        "A member dies. A new one is added and starts late, and then the dead one is removed.",
+        "A member dies. A new one, which starts late, replaces it by the procedure of your system.",
         Procedure::Replace { is_down: true },
         |aim| Crash(Target::Nodes(aim.nodes)),
     ),
