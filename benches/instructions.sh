@@ -42,7 +42,8 @@ trap 'rm -rf "$folder"' EXIT
 cp benches/whole.ron benches/short-crash.ron benches/short-incident.log "$folder"
 
 instructions() { # COMMAND..
-    (cd "$folder" && valgrind --tool=callgrind --callgrind-out-file=/dev/null --log-file=log "$@" >output) &&
+    # Under GitHub Actions the program prints more.
+    (cd "$folder" && env -u GITHUB_ACTIONS valgrind --tool=callgrind --callgrind-out-file=/dev/null --log-file=log "$@" >output) &&
         sed -n 's/.*Collected : //p' "$folder/log"
 }
 count() { # PROGRAM CASE NODES AMOUNT: instructions and messages
