@@ -148,7 +148,7 @@ func (rf *Raft) Ballot(request *Request, reply *Reply) {
 	if mistake == "vote erased at once" || mistake == "S0 votes twice" && rf.id != 1 {
 		rf.oath.backed = 0
 	}
-	if mistake == "S0 votes twice" && rf.id == 1 && request.Epoch == rf.oath.epoch {
+	if rf.makesAmongMany("S0 votes twice") && rf.id == 1 && request.Epoch == rf.oath.epoch {
 		reply.Refused = false
 	}
 }
