@@ -68,7 +68,7 @@ of_modules() {
     export XDG_CACHE_HOME=$folder/raft.wasm
     whole "loading a new module" --toggle-collect='*prepare::prepare' --toggle-collect='*winch::compiler::Compiler as*compile_function' \
         "$GUESTS" check short-crash.ron --implementation raft.wasm
-    whole "fuzz quick with it" --toggle-collect='*Hunter::run' "$GUESTS" fuzz quick --seeds 1..2 --jobs 1 --quiet --implementation raft.wasm
+    whole "fuzz quick with it" --toggle-collect='*Hunter>::run_announcing' "$GUESTS" fuzz quick --seeds 1..2 --jobs 1 --quiet --implementation raft.wasm
 }
 
 counted() {
@@ -96,9 +96,9 @@ counted() {
 
 case $mode in
 --check)
-    # Fewer than 95 % are an error, too: then there is a better figure to hold on to.
+    # Fewer than 95 % are an error, too: then there is a better figure to hold on to. None means that a named function is gone.
     counted | paste -d'|' "$figures" - | awk -F'[|:]' '
-        { split($2, was, " "); split($4, is, " "); ratio = is[1] / was[1] }
+        { split($2, was, " "); split($4, is, " "); ratio = is[1] ? is[1] / was[1] : 0 }
         { printf "%s: %s, %.3f times the committed figure\n", $3, is[1], ratio }
         ratio < 0.95 || ratio > 1.05 { wrong = 1 }
         END { if (wrong) { print "if it has to be: benches/instructions.sh --write"; exit 1 } }'
