@@ -43,11 +43,12 @@ fault partition-leader-deaf 'Partition(oneway: (from: [Rest], to: [Leader]))'
 fault partition-one-link 'Partition(cut: ["1-2"])'
 fault pause-leader 'Pause(Leader)'
 
-# Prints the overview of a comparison, without the scenarios that only Squall can express. The other tables, and the settings
-# that an implementation lacks, stay in the working folder.
+# Prints the overview of a comparison, without the scenarios that only Squall can express. The rankings, the other tables, and
+# the settings that an implementation lacks, stay in the working folder.
 overview() {
     awk -v lack="can't express" '
         /^## / && ++sections > 1 { exit }
+        /^[a-z-]+: / { getline; next }
         /^Every implementation ran/ { $0 = "[README.md](README.md) has the method, and explains the results." }
         /^verdict, and the share/ { $0 = "Each cell has the share of operations done, and the verdict unless every run passed." }
         { sub(/`squall /, "`squall-guests "); gsub(/\| pass, /, "| ") }
@@ -71,7 +72,8 @@ column() {
     for file in faults/*.ron; do
         own=defaults/$1/${file#*/}
         sed "s/raft: .*/raft: ($2),/" "$file" > "$own"
-        "${SQUALL:-squall-guests}" run "$own" --seeds 0..10 --implementation "$1" > "$own.txt"
+        # A run that breaks a rule has its share, too.
+        "${SQUALL:-squall-guests}" run "$own" --seeds 0..10 --implementation "$1" > "$own.txt" || [ $? = 1 ]
         awk '/client availability/ { print " " $3 " % " }' "$own.txt"
     done
 }
