@@ -158,6 +158,25 @@ fn a_probe_fails_only_if_it_is_too_impatient_for_a_start() {
 }
 
 #[test]
+fn the_plan_relaxes_all_rules_of_a_probe_and_calls_no_member_slower_that_never_caught_up() {
+    let rule = |state| {
+        format!(r#"(on: Stays({state}, "3s"), for: Constant("1s"), do: Crash(EventNode), automation: true)"#)
+    };
+    let rest = format!(
+        r#"faults: [(at: "0s", do: SlowStateMachine(target: All, load: "9s"))], storm: [{}, {}]"#,
+        rule("Starting"),
+        rule("NoProgress")
+    );
+    let cluster =
+        like("voters: 3, raft: (pre_vote: true, snapshot_every: 100, trailing_bytes: 90000)", &rest);
+    let plan = &cluster.planned(&["--only=follower-crash"])["plan"];
+
+    assert_eq!(plan["cured"][0], "follower-crash", "{plan}");
+    assert_eq!(plan["diff"].as_str().unwrap().matches("300s").count(), 2, "{plan}");
+    assert!(items(&plan["worse"]).is_empty(), "{plan}");
+}
+
+#[test]
 fn a_single_voter_has_rows_for_its_disk_but_none_for_operations() {
     let testbed = like("voters: 1", "").testbed();
     assert!(testbed.can_test(RowId::named("leader-slow-disk").unwrap()));

@@ -40,16 +40,26 @@ pub(super) fn propose_settings(plan: &Plan, report: &Report, proposals: &mut Pro
     propose_grace(plan, has_acted, proposals);
 }
 
-/// Proposes a longer grace period for each chosen storm that restarts or removes a node after some time.
+/// Proposes a longer grace period for each chosen storm that restarts or removes a node after some time, and
+/// for all of them together: one probe may be several rules, of which each is enough to do the harm.
 pub(super) fn propose_grace(plan: &Plan, is_chosen: impl Fn(usize) -> bool, proposals: &mut Proposals<'_>) {
-    for (place, storm) in plan.storms.iter().enumerate().filter(|(place, _)| is_chosen(*place)) {
-        let Some((state, grace)) = grace_period(storm) else { continue };
-        let longer = grace.saturating_mul(TENFOLD.get().into()).max(LEAST_GRACE);
-        let name = format!("a grace period of {longer} instead of {grace} for a node that stays `{state}`");
+    let chosen = plan.storms.iter().enumerate().filter(|(place, _)| is_chosen(*place));
+    let rules = Vec::from_iter(chosen.filter_map(|(place, storm)| {
+        let (state, grace) = grace_period(storm)?;
+        Some((place, state, grace, grace.saturating_mul(TENFOLD.get().into()).max(LEAST_GRACE)))
+    }));
+
+    for rules in rules.chunks(1).chain([&rules[..]]) {
+        let parts = rules.iter().map(|(_, state, grace, longer)| {
+            format!("{longer} instead of {grace} for a node that stays `{state}`")
+        });
+        let name = format!("a grace period of {}", Vec::from_iter(parts).join(", and of "));
         let cost = Cost::new(Burden::Slight, "a node that really is broken is dealt with later");
         proposals.add(Kind::Setting, name, cost, |plan| {
-            if let Some(trigger) = &mut plan.storms[place].trigger {
-                trigger.event = Trigger::Stays(state, longer);
+            for &(place, state, _, longer) in rules {
+                if let Some(trigger) = &mut plan.storms[place].trigger {
+                    trigger.event = Trigger::Stays(state, longer);
+                }
             }
         });
     }

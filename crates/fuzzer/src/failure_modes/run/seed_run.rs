@@ -68,8 +68,13 @@ fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Assessment, Observation) {
     }
 
     let metrics = run.judges.metrics();
-    let slowest = || metrics.catch_ups(end).iter().map(CatchUp::length).max().unwrap_or_default();
-    let time_to_catch_up = drawn.demands.contains(&Demand::CatchUp).then(slowest);
+    let time_to_catch_up = drawn.demands.contains(&Demand::CatchUp).then(|| {
+        let slowest = metrics.catch_ups(end).iter().map(CatchUp::length).max().unwrap_or_default();
+
+        // Only a member's last return has a length, and that is short if a probe keeps restarting it.
+        let stays_behind = RunResult::new(drawn, &assessment).missed.contains(&Demand::CatchUp);
+        if stays_behind { slowest.max(end.since(drawn.schedule.healed)) } else { slowest }
+    });
     let finished =
         Finished { drawn, assessment: &assessment, account: metrics.account(end), time_to_catch_up };
     let observation = observation(testbed, &finished);
