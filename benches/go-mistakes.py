@@ -82,7 +82,8 @@ def hunt(program, folder):
         if ended.returncode in (1, 3):
             failure = re.search(r"(?:Violation of |failures?\n  )([\w ]+?)(?: at|[:(])", ended.stdout)
             return command[1], failure[1] if failure else "failed", time.monotonic() - began
-        if ended.returncode != 0:
+        # A campaign whose time ends too soon has no verdict, and the next command may still find the mistake.
+        if ended.returncode not in (0, 4):
             sys.exit(f"{' '.join(arguments)}\n{ended.stdout}{ended.stderr}")
     return None, "missed", time.monotonic() - began
 
