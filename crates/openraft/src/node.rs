@@ -47,6 +47,7 @@ impl Node {
         let mut network = Network::new(boot.stream.word());
         network.has_failing_calls = boot.knob(knobs::FAILING_CALLS);
         let is_slow = boot.knob(knobs::SLOW_APPLY);
+        let recovered = (log.vote, log.last());
         let server = Server::new(boot.id, boot.options, log, machine, network);
         if server.state().log.membership().index > Index::ZERO {
             server.state().report_members();
@@ -62,7 +63,7 @@ impl Node {
             let raft = raft.clone();
             spawn(async move { drop(raft.trigger().elect(false).await) });
         }
-        let mut node = Self { executor, service: Service { server, raft } };
+        let mut node = Self { executor, service: Service { server, raft, recovered } };
         // The tasks begin in a step of their own: hosts take a server that has just started for a follower.
         node.hand_over(Some(boot.now + Duration::from_nanos(1)), out);
         (out.status.role, out.status.leader) = (Role::Follower, None);
@@ -105,7 +106,7 @@ impl Node {
 
     /// Asks for a snapshot if one is due, and ends a joint configuration that no change is working on.
     fn start_upkeep(&self) {
-        let Service { server, raft } = &self.service;
+        let Service { server, raft, .. } = &self.service;
         let mut state = server.state();
         if server.options.snapshot_every.is_some_and(|bytes| state.machine.bytes >= bytes.get() as usize) {
             state.machine.bytes = 0;
@@ -131,7 +132,7 @@ impl Node {
     /// The role follows from the vote that was written last, since the crate's metrics stand still during
     /// that write.
     fn status(&self) -> Status {
-        let Service { server, raft } = &self.service;
+        let Service { server, raft, .. } = &self.service;
         let (state, metrics) = (server.state(), raft.metrics());
         let metrics = metrics.borrow_watched();
         if let Err(fatal) = &metrics.running_state {

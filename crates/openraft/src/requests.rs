@@ -17,6 +17,8 @@ use std::time::Duration;
 pub(crate) struct Service {
     pub(crate) server: Server,
     pub(crate) raft: Raft,
+    /// The vote and the last entry with which it started.
+    pub(crate) recovered: (Option<Vote>, Index),
 }
 
 impl Service {
@@ -64,8 +66,13 @@ impl Service {
             }
             _ => ReadPolicy::ReadIndex.into(),
         };
-        let result = self.raft.get_read_linearizer(option).await;
-        result.map(|it| it.read_log_id().index()).map_err(|error| refusal(error.forward_to_leader()))
+        let linearizer = self.raft.get_read_linearizer(option).await;
+        let index = linearizer.map_err(|error| refusal(error.forward_to_leader()))?.read_log_id().index();
+
+        // The saved commit index may be out of date. The crate then demands that a restored leader answers no
+        // read until it has applied its durable log again: see `RaftLogStorage::save_committed`.
+        let (vote, last) = self.recovered;
+        Ok(if self.server.state().log.vote == vote { index.max(last.0) } else { index })
     }
 
     /// The crate checks nothing about the new leader, and never gives a transfer up.

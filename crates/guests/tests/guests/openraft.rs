@@ -52,6 +52,11 @@ fn a_restarted_follower_has_its_vote_as_committed() {
 }
 
 #[test]
+fn a_restored_leader_answers_no_read_from_its_old_commit_index() {
+    squall(0, "OpenRaft", "run crates/guests/tests/restored-leader.ron --seeds 0..60");
+}
+
+#[test]
 fn a_snapshot_survives_a_restart_after_deletes_and_changes() {
     squall(0, "OpenRaftNoRestore", "run crates/guests/tests/snapshot-after-changes.ron --seeds 0..5");
 }
