@@ -97,7 +97,8 @@ func (out *Effects) Matched(follower ID, index uint64) {
 }
 
 // Acknowledges reports that this follower tells its leader of having the log up to this entry, in a message that
-// waits for the write after. Squall checks that the entry is durable by then.
+// waits for the write after. Squall checks that the entry is durable by then. Leave out an answer to the leader of an
+// earlier term: its successor may have replaced the entry before it was written.
 func (out *Effects) Acknowledges(index uint64, after Write) {
 	out.u8(tagAcknowledges)
 	out.u64(index)

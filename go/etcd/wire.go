@@ -209,7 +209,7 @@ func (node *node) send(message *pb.Message, after squall.Write, now time.Duratio
 			frame.Kind = emptyAppend
 		}
 	case pb.MsgAppResp:
-		if !message.GetReject() {
+		if !message.GetReject() && frame.Term == *node.inside.term {
 			out.Acknowledges(message.GetIndex(), after)
 		}
 	case pb.MsgVoteResp:

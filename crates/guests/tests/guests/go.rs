@@ -225,6 +225,12 @@ fn assert_copy_goes_on(module: &Path) {
 }
 
 #[test]
+fn etcd_may_acknowledge_entries_that_a_later_leader_replaces_before_they_are_written() {
+    let (code, text) = squall(&["run", "crates/guests/tests/replaced-before-written.ron"], etcd());
+    assert_eq!(code, Some(0), "{text}");
+}
+
+#[test]
 fn etcd_changes_its_members() {
     let etcd = etcd();
     for name in ["new-member", "commit-by-new-members"] {

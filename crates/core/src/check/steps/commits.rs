@@ -46,15 +46,17 @@ impl Commits {
         }
     }
 
-    /// A leader notes that a follower has its log up to this entry.
+    /// A leader notes that a follower has its log up to this entry. A follower that takes several messages
+    /// between two writes need never store it, if one of them is from a later leader.
     #[inline(always)]
     pub(super) fn counts(&self, step: &mut Step<'_>, follower: NodeId, index: Index) {
         let (leader, slot) = (step.node, follower.0.wrapping_sub(1) as usize);
         if leader.role() == Role::Leader
             && let Some(term) = leader.memory.log.term_at(index)
-            && let Some(Node { disk, .. }) = step.view.nodes.get(slot)
-            && !disk.stored.holds(index, term)
+            && let Some(node) = step.view.nodes.get(slot)
+            && !node.disk.stored.holds(index, term)
             && self.0[slot].best < (term, index)
+            && node.term() <= leader.term()
         {
             step.object(Wrong::CountedMissingCopy {
                 node: leader.id,

@@ -65,6 +65,14 @@ fn a_leader_may_count_an_entry_that_a_later_one_has_replaced() {
 }
 
 #[test]
+fn a_deposed_leader_may_count_an_entry_that_was_replaced_before_it_was_stored() {
+    let mut s = settled();
+    s.wakes(1).stores(1, 1, "b");
+    elect(&mut s, 2, 3, 2);
+    assert_eq!(violations(&s, Some((1, Topic::Matched { follower: NodeId(2), index: Index(2) }))), []);
+}
+
+#[test]
 fn a_lease_has_to_end_before_a_later_leader_answers() {
     let mut s = settled();
     elect(s.ms(400), 2, 3, 2);
