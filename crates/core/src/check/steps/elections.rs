@@ -178,7 +178,12 @@ impl Elections {
             && term > Term::ZERO
             && !self.has_won(node, term)
         {
-            step.object(Wrong::LedWithoutElection { node, term });
+            // A node may lead for less than a step, which its role never shows.
+            if self.candidacies.get(&(node, term)).is_some() && step.is_quorum_with(self.voters(node, term)) {
+                self.winners.insert(term, node);
+            } else {
+                step.object(Wrong::LedWithoutElection { node, term });
+            }
         }
     }
 
@@ -227,11 +232,17 @@ impl Elections {
         }
     }
 
+    /// A candidate, and those whose votes have reached it.
+    fn voters(&self, node: NodeId, term: Term) -> NodeSet {
+        let mut voters = self.votes.get(&(node, term)).copied().unwrap_or_default();
+        voters.insert(node);
+        voters
+    }
+
     /// Premise: the software marks its votes.
     fn leads(&mut self, step: &mut Step<'_>, term: Term) {
         let node = step.node.id;
-        let mut voters = self.votes.get(&(node, term)).copied().unwrap_or_default();
-        voters.insert(node);
+        let voters = self.voters(node, term);
 
         // Some implementations let a leader go on after a restart.
         let has_won_before = self.winners.insert(term, node) == Some(node);

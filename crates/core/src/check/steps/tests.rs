@@ -274,6 +274,21 @@ fn a_leader_has_the_votes_of_its_own_term() {
 }
 
 #[test]
+fn a_winner_may_lead_for_less_than_a_step() {
+    objects("election safety: n1 acted as the leader of term 1", |lacks_votes| {
+        let mut story = Story::with(usual);
+        if lacks_votes {
+            story.script.campaigns(1, 1);
+        } else {
+            story.gets_vote(1, 2, 1, (0, 0));
+        }
+        story.script.follows(1, 1, None);
+        story.tells(1, 3, entries(1, (0, 0), 0));
+        story
+    });
+}
+
+#[test]
 fn only_the_winner_of_a_term_is_followed_and_sends_entries() {
     objects("election safety: n3 took n1 for the leader of term 2", |follows_deposed| {
         let mut story = Story::led(usual);
