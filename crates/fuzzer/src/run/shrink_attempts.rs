@@ -122,6 +122,7 @@ impl Original {
     fn attempt(&mut self, plan: &Plan) -> Trial {
         if self.presumed.is_some_and(|presumed| presumed != Features::of(plan))
             || understates_timeouts(plan) && !understates_timeouts(&self.latest)
+            || may_be_missed(self.expectation, plan) && !may_be_missed(self.expectation, &self.latest)
         {
             return Trial { failed: None, events: 0 };
         }
@@ -172,6 +173,15 @@ impl Original {
             && (blames_software || self.fails_calmly || !runs.fails_calmly())
             && (allowed == CONTROL_SEEDS || runs.reference_misses(allowed) <= allowed)
     }
+}
+
+/// Whether the options of a plan let a correct Raft miss an expectation. Control runs can't rule that out, as
+/// the search tries seeds until they pass by luck.
+fn may_be_missed(expectation: Expectation, plan: &Plan) -> bool {
+    let raft = &plan.cluster.raft;
+    let time_to_step_down = raft.election_timeout.1.saturating_add(raft.heartbeat).saturating_mul(2);
+    matches!(expectation, Expectation::NoLeaderWithoutQuorum { within }
+        if !raft.check_quorum || within < time_to_step_down)
 }
 
 /// Whether a script has fewer faults than an earlier one, in the same cluster under the same load.
@@ -239,5 +249,23 @@ impl Runs<'_> {
         let assessment = Run::new(&plan).without_digest().judge().assess();
         self.events += assessment.events;
         assessment.expectations.first().map(|expected| expected.verdict)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_core::time::Duration;
+
+    #[test]
+    fn a_leader_has_to_step_down_only_with_check_quorum_and_time_for_two_checks() {
+        let with = |check_quorum: bool, millis| {
+            let text = format!(
+                r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, raft: (check_quorum: {check_quorum})))"#
+            );
+            let (plan, _) = squall_language::scenario::read(&text).expect("valid");
+            may_be_missed(Expectation::NoLeaderWithoutQuorum { within: Duration::from_millis(millis) }, &plan)
+        };
+        assert_eq!([with(true, 700), with(true, 699), with(false, 700)], [false, true, true]);
     }
 }
