@@ -337,6 +337,9 @@ table! {
         Strict ReadUnconfirmed { node: NodeId, confirmers: NodeSet, members: Members }
             "{node} answered a read for which only {confirmers} had confirmed that it leads: no quorum of \
              {members}. The others had answered nothing that it asked after the read began"
+        Strict ReadWithoutWaiting { node: NodeId }
+            "{node} answered a read without a lease, although no other node's message had reached it since \
+             the read began"
         Strict ReadConfirmedByLearner { node: NodeId, confirmers: NodeSet, members: Members }
             "{node} answered a read for which {confirmers} had confirmed that it leads. These are a majority \
              only with nodes that have no vote among {members}"

@@ -102,14 +102,17 @@ fn unconfirmed(step: &Step<'_>, messages: &Messages, began: Time) -> Option<Wron
     let confirmers: NodeSet = answers.map(|(other, _)| other).chain([node]).collect();
     let members = *step.node.members();
     let is_confirmed = members.is_quorum(confirmers) || step.is_quorum_with(confirmers);
-    (!is_confirmed).then(|| too_few(node, confirmers, members))
+    let has_heard = messages.last_arrivals[node.slot()] >= began;
+    (!is_confirmed).then(|| too_few(node, confirmers, members, has_heard))
 }
 
-/// What is wrong with confirmers that are no quorum. To count learners is another mistake than to count old
-/// answers.
-fn too_few(node: NodeId, confirmers: NodeSet, members: Members) -> Wrong {
+/// What is wrong with confirmers that are no quorum. To wait for nobody, to count learners and to count old
+/// answers are three mistakes, and a baseline that knows one must not excuse the others.
+fn too_few(node: NodeId, confirmers: NodeSet, members: Members, has_heard: bool) -> Wrong {
     let has_learner = confirmers.iter().any(|other| !members.votes(other));
-    if has_learner && confirmers.len() > members.voters.len() / 2 {
+    if !has_heard {
+        Wrong::ReadWithoutWaiting { node }
+    } else if has_learner && confirmers.len() > members.voters.len() / 2 {
         Wrong::ReadConfirmedByLearner { node, confirmers, members }
     } else {
         Wrong::ReadUnconfirmed { node, confirmers, members }
@@ -124,10 +127,18 @@ mod tests {
     fn learners_are_blamed_only_if_they_complete_a_majority() {
         let members = Members::of_voters((1..=5).map(NodeId));
         let blames_learners = |confirmers: &[u32]| {
-            let what = too_few(NodeId(1), confirmers.iter().copied().map(NodeId).collect(), members);
+            let what = too_few(NodeId(1), confirmers.iter().copied().map(NodeId).collect(), members, true);
             matches!(what, Wrong::ReadConfirmedByLearner { .. })
         };
         assert!(blames_learners(&[1, 2, 6]) && blames_learners(&[1, 6, 7]));
         assert!(!blames_learners(&[1, 2]) && !blames_learners(&[1, 6]));
+    }
+
+    #[test]
+    fn waiting_for_nobody_is_another_mistake_than_counting_old_answers() {
+        let (node, members) = (NodeId(1), Members::of_voters((1..=3).map(NodeId)));
+        let mistake = |has_heard| too_few(node, [node].into_iter().collect(), members, has_heard);
+        assert!(matches!(mistake(false), Wrong::ReadWithoutWaiting { .. }));
+        assert!(matches!(mistake(true), Wrong::ReadUnconfirmed { .. }));
     }
 }
