@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 use squall_core::plan::{Core, Integrity, Logs, Plan};
-use squall_core::replica::{Flow, ReadBy};
+use squall_core::replica::{Flow, Members, ReadBy};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Hindered};
@@ -22,6 +22,10 @@ pub(crate) const CHANGES: &str = "membership changes";
 const READS: &str = "unlogged reads";
 pub(crate) const LEASES: &str = "leases";
 const FOLLOWER_READS: &str = "reads at followers";
+
+const LEARNERS: &str = "learners";
+const ONE_VOTER: &str = "one voter";
+const TWO_VOTERS: &str = "two voters";
 
 /// A knob of the software is a condition with this prefix and its name.
 const KNOB: &str = "knob ";
@@ -89,13 +93,13 @@ const TABLE: &[Row] = &[
         unset: |plan| plan.cluster.raft.snapshot_every = None,
     },
     Row {
-        name: "learners",
+        name: LEARNERS,
         is_fault: |kind| matches!(kind, ActionKind::AddLearner | ActionKind::Demote),
         is_set: |plan| plan.cluster.learners > 0,
         unset: |plan| plan.cluster.spares += std::mem::take(&mut plan.cluster.learners),
     },
-    setting("one voter", |plan| plan.cluster.voters == 1, grow_to_three_voters),
-    setting("two voters", |plan| plan.cluster.voters == 2, grow_to_three_voters),
+    setting(ONE_VOTER, |plan| plan.cluster.voters == 1, grow_to_three_voters),
+    setting(TWO_VOTERS, |plan| plan.cluster.voters == 2, grow_to_three_voters),
     setting("slow links", has_slow_links, speed_links_up),
     setting(
         READS,
@@ -132,7 +136,7 @@ const TABLE: &[Row] = &[
 pub struct Conditions(BTreeSet<String>);
 
 impl Conditions {
-    /// Those that a run of this plan may get.
+    /// Those that this plan asks for. A run may get more, if its members change.
     pub(crate) fn of_plan(plan: &Plan) -> Self {
         Self::with_faults(plan, &Vec::from_iter(plan.actions().map(|action| action.kind())))
     }
@@ -140,7 +144,17 @@ impl Conditions {
     /// Those that a run has had up to this time.
     pub(crate) fn of_run(plan: &Plan, assessment: &Assessment, until: Time) -> Self {
         let begun = assessment.faults.iter().filter(|it| it.from_ns.is_some_and(|ns| ns <= until.nanos()));
-        Self::with_faults(plan, &Vec::from_iter(begun.map(|fault| fault.action)))
+        let asked = Self::with_faults(plan, &Vec::from_iter(begun.map(|fault| fault.action)));
+        let memberships = assessment.memberships.iter().filter(|(since, _)| *since <= until);
+        memberships.fold(asked, |all, (_, members)| all.joined_with(&Self::of_members(members)))
+    }
+
+    /// A bug of a lone voter also shows once the others have been removed, and likewise for other members.
+    fn of_members(members: &Members) -> Self {
+        let voters = members.voters.len();
+        let all =
+            [(ONE_VOTER, voters == 1), (TWO_VOTERS, voters == 2), (LEARNERS, !members.learners.is_empty())];
+        all.into_iter().filter(|(_, has)| *has).map(|(name, _)| name).collect()
     }
 
     fn with_faults(plan: &Plan, faults: &[ActionKind]) -> Self {
@@ -257,7 +271,27 @@ fn grow_to_three_voters(plan: &mut Plan) {
 mod tests {
     use super::*;
     use crate::draw::plan::draw;
+    use crate::run::one::Run;
+    use squall_core::ids::NodeId;
     use squall_language::scenario::{read_profile, shipped};
+
+    #[test]
+    fn a_run_has_the_conditions_of_the_members_that_it_has_had() {
+        let text = r#"(format: 1, name: "shrinking", duration: "3s", cluster: (voters: 3),
+            faults: [(at: "1s", do: Remove(Follower(1))), (at: "2s", do: Remove(Follower(1)))])"#;
+        let (plan, _) = squall_language::scenario::read(text).unwrap_or_else(|errors| panic!("{errors}"));
+        let mut assessment = Run::new(&plan).judge().assess();
+        let (_, alone) = *assessment.memberships.last().expect("members");
+        let with_learner = Members { learners: [NodeId(4)].into_iter().collect(), ..alone };
+        assessment.memberships.push((assessment.end(), with_learner));
+
+        let by = |millis| {
+            let has = Conditions::of_run(&plan, &assessment, Time::ZERO + Duration::from_millis(millis));
+            [TWO_VOTERS, ONE_VOTER, LEARNERS].map(|name| has.has(name))
+        };
+        assert_eq!([by(900), by(1900)], [[false; 3], [true, false, false]]);
+        assert_eq!([by(2900), by(3000)], [[true, true, false], [true; 3]]);
+    }
 
     #[test]
     fn removing_a_condition_removes_it_and_adds_none() {

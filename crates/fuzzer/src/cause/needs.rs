@@ -6,7 +6,7 @@
 use super::grouping::Clue;
 use super::odds::{Bits, Odds};
 use super::symptom::Symptom;
-use crate::conditions::{Conditions, FAULTS};
+use crate::conditions::{CHANGES, Conditions, FAULTS};
 use crate::explain::run_cost::weighted_events;
 use crate::hunt::scout::Scout;
 use crate::run::one::Run;
@@ -42,7 +42,10 @@ pub(super) fn examine(
     prior: impl Fn(&str) -> f64,
     allowance: u64,
 ) -> (Clue, u64) {
-    let names: Vec<&str> = clue.has.names().take(Bits::BITS as usize).collect();
+    // What a run got only from its changes of members can't be removed by itself, so it is not examined.
+    let asked = Conditions::of_plan(plan);
+    let (mut names, acquired): (Vec<&str>, Vec<&str>) = clue.has.names().partition(|name| asked.has(name));
+    names.truncate(Bits::BITS as usize);
     let named = |bits: Bits| -> Conditions {
         names.iter().zip(0..).filter(|(_, place)| bits >> place & 1 == 1).map(|(name, _)| *name).collect()
     };
@@ -78,7 +81,11 @@ pub(super) fn examine(
     // What another need implies goes without saying.
     let of_needs = priors.iter().zip(0..).filter(|(_, place)| odds.needs() >> place & 1 == 1);
     let needs = named(of_needs.fold(odds.needs(), |needs, ((_, implied), _)| needs & !implied));
-    (Clue { symptom: clue.symptom.clone(), needs, has: named(odds.has()) }, trials.cost)
+    let mut has = named(odds.has());
+    if has.has(CHANGES) {
+        has = has.names().chain(acquired).collect();
+    }
+    (Clue { symptom: clue.symptom.clone(), needs, has }, trials.cost)
 }
 
 /// The plan without the time that its failure does not need.

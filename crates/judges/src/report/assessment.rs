@@ -19,6 +19,7 @@ use crate::words::format;
 use squall_core::check::mistake::Mistake;
 use squall_core::check::{Check, Property, Verdict, Violation};
 use squall_core::plan::{Expectation, Plan};
+use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Digest};
 
@@ -47,6 +48,7 @@ pub struct Assessment {
     pub skipped: Vec<(String, &'static str)>,
     pub elections: Vec<Election>,
     pub leaderships: Vec<Leadership>,
+    pub memberships: Vec<(Time, Members)>,
     pub service: Served,
     pub counters: Counters,
     pub simulated: Duration,
@@ -102,6 +104,7 @@ impl Assessment {
             skipped,
             elections: metrics.elections(end),
             leaderships: elections::leaderships(&metrics.settled().reigns, end),
+            memberships: metrics.memberships.clone(),
             service,
             counters,
             simulated: end.since(Time::ZERO),

@@ -449,6 +449,7 @@ impl Report {
             skipped: self.skipped.clone(),
             elections: self.elections.clone(),
             leaderships: self.leaderships.clone(),
+            memberships: self.memberships.clone(),
             service: self.service.clone(),
             counters: self.counters.clone(),
             simulated: self.simulated,
