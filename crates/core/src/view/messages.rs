@@ -102,8 +102,6 @@ pub(crate) struct Messages {
     queued: VecDeque<Message>,
     /// By the slots of receiver and sender.
     heard: Vec<Vec<Heard>>,
-    /// When a message from another node last arrived, by the receiver's slot.
-    pub(crate) last_arrivals: Vec<Time>,
     /// Whether the software has stated the content of any message.
     pub(crate) are_described: bool,
 }
@@ -118,7 +116,6 @@ impl Messages {
             recent: Box::new([0; RECENT]),
             queued: VecDeque::new(),
             heard: vec![vec![Heard::default(); nodes]; nodes],
-            last_arrivals: vec![Time::ZERO; nodes],
             are_described: false,
         }
     }
@@ -167,7 +164,6 @@ impl Messages {
     #[inline]
     pub(crate) fn follow(&mut self, node: &Node, peer: NodeId, record: &Record) -> Passage<'_> {
         if let Body::Delivered { .. } = record.body {
-            self.last_arrivals[node.id.slot()] = record.time;
             return self.arrival(node.id, record.cause);
         }
 

@@ -338,8 +338,7 @@ table! {
             "{node} answered a read for which only {confirmers} had confirmed that it leads: no quorum of \
              {members}. The others had answered nothing that it asked after the read began"
         Strict ReadWithoutWaiting { node: NodeId }
-            "{node} answered a read without a lease, although no other node's message had reached it since \
-             the read began"
+            "{node} answered a read as soon as it arrived, without a lease or a quorum's confirmation"
         Strict ReadConfirmedByLearner { node: NodeId, confirmers: NodeSet, members: Members }
             "{node} answered a read for which {confirmers} had confirmed that it leads. These are a majority \
              only with nodes that have no vote among {members}"

@@ -302,7 +302,6 @@ impl Steps {
             Body::Flushed { .. } => self.elections.begins_step(),
             Body::Committed { index, .. } if index <= view.committed => {}
             Body::Applied { .. }
-            | Body::Delivered { .. }
             | Body::Invoked { .. }
             | Body::Returned { .. }
             | Body::Waited { .. }
@@ -384,6 +383,7 @@ impl Steps {
             Body::Committed { index, term, .. } => self.commits.commits_first(step, index, term),
             Body::Accepted { index, .. } => rules.flow.accepts(step, options, index),
             Body::Acknowledged { index, .. } => rules.reads.acknowledges(index),
+            Body::Delivered { from, call, .. } => rules.reads.receives(step, (from, call)),
             Body::Served { right, applied, .. } => rules.reads.serves(step, applied, right),
             Body::Sent { to, call, .. } => rules.reads.answers(step, (to, call), messages),
             Body::Transfer { to, step: stage } => rules.requests.transfers(step, options, (to, stage)),

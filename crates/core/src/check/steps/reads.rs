@@ -18,6 +18,8 @@ pub(super) struct Reads {
     acknowledged: Index,
     /// When each request without an answer was sent, and that entry as of then; by client and call.
     open: IdMap<(Address, CallId), (Time, Index)>,
+    /// The request that has reached a node last, and when.
+    arrived: Option<((Address, CallId), Time)>,
     /// The read whose answer comes next.
     served: Option<Served>,
     /// When each node last changed its role or its members.
@@ -37,6 +39,7 @@ impl Reads {
         Self {
             acknowledged: Index::ZERO,
             open: IdMap::default(),
+            arrived: None,
             served: None,
             changed: vec![Time::ZERO; nodes],
         }
@@ -60,6 +63,10 @@ impl Reads {
         }
     }
 
+    pub(super) fn receives(&mut self, step: &Step<'_>, call: (Address, CallId)) {
+        self.arrived = Some((call, step.time));
+    }
+
     pub(super) fn serves(&mut self, step: &Step<'_>, applied: Index, right: ReadRight) {
         // A local read may be out of date.
         let served = Served { node: step.node.id, record: step.record, applied, right };
@@ -75,9 +82,10 @@ impl Reads {
         // Premise: the software describes its messages, relies on no clock, and has needed the same quorum
         // since the read began.
         let has_to_ask = messages.are_described && right != ReadRight::Lease;
+        let has_waited = self.arrived != Some((call, step.time));
         if has_to_ask
             && self.changed[node.slot()] < began
-            && let Some(what) = unconfirmed(step, messages, began)
+            && let Some(what) = unconfirmed(step, messages, began, has_waited)
         {
             step.object_to(record, what);
         }
@@ -89,7 +97,7 @@ impl Reads {
 
 /// What is wrong if a node has heard too little since a read began. Software numbers its questions in many
 /// ways, so any message counts as a question, and any later one from its receiver as the answer.
-fn unconfirmed(step: &Step<'_>, messages: &Messages, began: Time) -> Option<Wrong> {
+fn unconfirmed(step: &Step<'_>, messages: &Messages, began: Time, has_waited: bool) -> Option<Wrong> {
     let node = step.node.id;
     let mut heard = messages.heard_by(node);
 
@@ -102,15 +110,14 @@ fn unconfirmed(step: &Step<'_>, messages: &Messages, began: Time) -> Option<Wron
     let confirmers: NodeSet = answers.map(|(other, _)| other).chain([node]).collect();
     let members = *step.node.members();
     let is_confirmed = members.is_quorum(confirmers) || step.is_quorum_with(confirmers);
-    let has_heard = messages.last_arrivals[node.slot()] >= began;
-    (!is_confirmed).then(|| too_few(node, confirmers, members, has_heard))
+    (!is_confirmed).then(|| too_few(node, confirmers, members, has_waited))
 }
 
 /// What is wrong with confirmers that are no quorum. To wait for nobody, to count learners and to count old
 /// answers are three mistakes, and a baseline that knows one must not excuse the others.
-fn too_few(node: NodeId, confirmers: NodeSet, members: Members, has_heard: bool) -> Wrong {
+fn too_few(node: NodeId, confirmers: NodeSet, members: Members, has_waited: bool) -> Wrong {
     let has_learner = confirmers.iter().any(|other| !members.votes(other));
-    if !has_heard {
+    if !has_waited {
         Wrong::ReadWithoutWaiting { node }
     } else if has_learner && confirmers.len() > members.voters.len() / 2 {
         Wrong::ReadConfirmedByLearner { node, confirmers, members }
@@ -137,7 +144,7 @@ mod tests {
     #[test]
     fn waiting_for_nobody_is_another_mistake_than_counting_old_answers() {
         let (node, members) = (NodeId(1), Members::of_voters((1..=3).map(NodeId)));
-        let mistake = |has_heard| too_few(node, [node].into_iter().collect(), members, has_heard);
+        let mistake = |has_waited| too_few(node, [node].into_iter().collect(), members, has_waited);
         assert!(matches!(mistake(false), Wrong::ReadWithoutWaiting { .. }));
         assert!(matches!(mistake(true), Wrong::ReadUnconfirmed { .. }));
     }
