@@ -102,7 +102,7 @@ pub fn account(plan: &Plan, assessment: &Assessment) -> Option<String> {
     text.lines().next().and_then(|line| line.split(". ").next()).map(str::to_owned)
 }
 
-/// The first line of a panic, without numbers and folders. A list of numbers counts as one.
+/// The first line of a panic, without numbers, folders and callers. A list of numbers counts as one.
 ///
 /// `index 7 is beyond [1, 2] (/src/raft-0.7.0/log.rs:12:5)` becomes `index # is beyond [#] (log.rs:#)`.
 fn gist_of_panic(message: &str) -> String {
@@ -126,7 +126,12 @@ fn gist_of_panic(message: &str) -> String {
             gist = gist.replace(list, "#");
         }
     }
-    gist
+
+    // One bug can be reached through several callers, and any edit may change them.
+    match gist.split_once(".go:# < ") {
+        Some((up_to_file, _)) => format!("{up_to_file}.go:#"),
+        None => gist,
+    }
 }
 
 /// A word without the folders of a file of source code, which differ between machines.
@@ -173,6 +178,7 @@ mod tests {
         assert_eq!(gist, "index # is beyond [#] (log.rs:#)");
         assert_eq!(gist_of_panic("index -10 is beyond [3] (C:\\raft\\log.rs:340:9)\n  at main"), gist);
         assert_eq!(gist_of_panic("n3 at 0xc000a4, 1.5s"), gist_of_panic("n1 at 0x1f, 20ms"));
+        assert_eq!(gist_of_panic("panic: 3 < 4, at log.go:7 < raft.go:9"), "panic: # < #, at log.go:#");
 
         assert_ne!(gist_of_panic("index 7 is beyond [1] (/src/store.rs:12:5)"), gist);
         assert_ne!(gist_of_panic("term 7 is beyond [1] (/src/log.rs:12:5)"), gist);
