@@ -157,3 +157,28 @@ impl Trials<'_> {
         assessment
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_core::ids::NodeId;
+    use squall_core::replica::Members;
+
+    #[test]
+    fn a_run_has_the_conditions_of_the_members_that_it_has_had() {
+        let text = r#"(format: 1, name: "shrinking", duration: "3s", cluster: (voters: 3),
+            faults: [(at: "1s", do: Remove(Follower(1))), (at: "2s", do: Remove(Follower(1)))])"#;
+        let (plan, _) = squall_language::scenario::read(text).unwrap_or_else(|errors| panic!("{errors}"));
+        let mut assessment = Run::new(&plan).judge().assess();
+        let (_, alone) = *assessment.memberships.last().expect("members");
+        let with_learner = Members { learners: [NodeId(4)].into_iter().collect(), ..alone };
+        assessment.memberships.push((assessment.end(), with_learner));
+
+        let by = |millis| {
+            let has = Conditions::of_run(&plan, &assessment, Time::ZERO + Duration::from_millis(millis));
+            ["two voters", "one voter", "learners"].map(|name| has.has(name))
+        };
+        assert_eq!([by(900), by(1900)], [[false; 3], [true, false, false]]);
+        assert_eq!([by(2900), by(3000)], [[true, true, false], [true; 3]]);
+    }
+}
