@@ -38,8 +38,8 @@ pub(super) fn other(document: &Document<'_>, wanted: Language) -> Option<Problem
     Some(Problem::new(String::new(), Some(start..start + 1), message, help.to_string()))
 }
 
-/// The language by its fields: a profile has a time to `settle` and numbers of voters with weights, a
-/// scenario one number of voters, and a study has a scenario or something to measure.
+/// The language by its fields: a profile has a time to `settle`, a `mixture` or numbers of voters with
+/// weights, a scenario one number of voters, and a study has a scenario or something to measure.
 fn sign(document: &Document<'_>) -> Option<Language> {
     let file = &document.root;
     let beginning = |value: &Value<'_>| -> String {
@@ -47,7 +47,8 @@ fn sign(document: &Document<'_>) -> Option<Language> {
     };
     let Some(voters) = file.field("cluster").and_then(|cluster| cluster.field("voters")).map(beginning)
     else {
-        return file.field("scenario").or(file.field("measure")).map(|_| Language::Study);
+        let study = file.field("scenario").or(file.field("measure")).map(|_| Language::Study);
+        return study.or(file.field("mixture").map(|_| Language::Profile));
     };
     let is_time = file.field("settle").is_some_and(|settle| beginning(settle).starts_with('"'));
     match voters.chars().next()? {
