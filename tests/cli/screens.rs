@@ -84,6 +84,25 @@ fn the_report_of_many_scenarios_fits_a_screen_and_begins_with_its_answer() {
 }
 
 #[test]
+fn a_hunt_with_more_findings_than_fit_a_screen_says_how_to_see_them() {
+    let folder = Folder::new();
+    let quick = fs::read_to_string(crate::common::path("scenarios/profiles/quick.ron")).expect("a profile");
+    let bugs = ["AckBeforeFlush", "VoteNotPersisted", "TruncateAlways", "LeaderOverwrites", "LocalRead"];
+    let mixture = bugs.map(|bug| {
+        let planted = quick.replace("cluster: (", &format!("cluster: (bug: {bug},"));
+        fs::write(folder.0.path().join(format!("{bug}.ron")), planted).expect("a file");
+        format!(r#"(likely: 0.2, profile: "{bug}.ron")"#)
+    });
+    let mixed = quick.replace("cluster: (", &format!("mixture: [{}], cluster: (", mixture.join(",")));
+    fs::write(folder.0.path().join("mixed.ron"), mixed).expect("a file");
+
+    let screen = folder.screen("fuzz mixed.ron --seeds 0..15", "seeds failed");
+    assert!(screen.contains("--full shows every finding"), "{screen}");
+    let full = folder.squall("fuzz mixed.ron --seeds 0..15 --full");
+    assert!(full.matches("  replay: ").count() > screen.matches("  replay: ").count(), "{full}");
+}
+
+#[test]
 fn the_report_of_a_hunt_fits_a_screen_and_begins_with_its_answer() {
     let folder = Folder::new();
     folder.screen("fuzz default --seeds 0..20", "no failure");

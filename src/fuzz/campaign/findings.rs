@@ -140,8 +140,8 @@ impl<'a> Findings<'a> {
             campaign.causes.iter().filter_map(|it| self.files.get(&it.seed())).collect();
         let mut text = String::from_iter(files.iter().take(most).map(|file| format!("written: {file}\n")));
         if files.len() > most {
-            text +=
-                &format!("and {} in that folder\n", counted((files.len() - most) as u64, "more scenario"));
+            let more = counted((files.len() - most) as u64, "more scenario");
+            text += &format!("and {more} in that folder; --full shows every finding\n");
         }
         if let Some(first) = files.first() {
             // `--out-limit` may have left the page out.
