@@ -112,7 +112,7 @@ pub(crate) enum Block {
     /// Preformatted lines, some of them highlighted.
     Lines(Vec<(bool, String)>),
     /// A chart, and the lines that stand for it where there is only text.
-    Picture(maud::Markup, Vec<(bool, String)>),
+    Picture(maud::Html, Vec<(bool, String)>),
 }
 
 /// A table before it is laid out.

@@ -28,13 +28,13 @@ mod recorder;
 mod sheet;
 mod totals;
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 pub use play::{Engine, LONGEST_QUESTION, Objection};
 pub use recorder::Recorder;
 pub use sheet::{Additions, Lesson, Sheet};
 
-const STYLE: &str = include_str!("../code/page.css");
-const LIVE_STYLE: &str = include_str!("../code/live/live.css");
+const STYLE: Html = Html::from_already_escaped_const(include_str!("../code/page.css"));
+const LIVE_STYLE: Html = Html::from_already_escaped_const(include_str!("../code/live/live.css"));
 
 /// Nothing that a page holds may fetch anything, whatever got into it.
 const POLICY: &str =
@@ -54,11 +54,11 @@ pub enum Host {
 pub fn render(title: &str, sheets: &[Sheet]) -> String {
     let runs = html! {
         @for sheet in sheets {
-            // Letters, digits, `+`, `/` and `=`: nothing that could end the element.
-            script.run type="text/plain" data-title=(sheet.title) { (PreEscaped(&sheet.packed)) }
+            // Letters, digits, `+`, `/` and `=`: nothing that is escaped.
+            script.run type="text/plain" data-title=(sheet.title) { (sheet.packed) }
         }
     };
-    document(title, POLICY, "", &runs, &modules::scripts(modules::RECORDED))
+    document(title, POLICY, &Html::default(), &runs, &modules::scripts(modules::RECORDED))
 }
 
 /// The live page.
@@ -71,13 +71,13 @@ pub fn render_live(host: Host) -> String {
     document(
         "Play with Raft",
         &format!("{POLICY}; {source} 'self'"),
-        LIVE_STYLE,
+        &LIVE_STYLE,
         &engine,
         &modules::scripts(modules::LIVE),
     )
 }
 
-fn document(title: &str, policy: &str, own_style: &str, data: &Markup, scripts: &Markup) -> String {
+fn document(title: &str, policy: &str, own_style: &Html, data: &Html, scripts: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -89,7 +89,7 @@ fn document(title: &str, policy: &str, own_style: &str, data: &Markup, scripts: 
                 meta name="generator" content="Squall";
                 link rel="icon" href="data:,";
                 title { (title) }
-                style { (PreEscaped(STYLE)) (PreEscaped(own_style)) }
+                style { (STYLE) (own_style) }
             }
             body {
                 main #page {

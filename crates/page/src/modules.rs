@@ -3,7 +3,7 @@
 //! Each module becomes a `data:` URL in an import map. Such a URL has no folder to resolve `./stage.js`
 //! against, so imports are rewritten to the bare file name, which the map knows.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
 /// The path of a module below `code/`, and its source. No two modules may have the same file name.
@@ -33,15 +33,15 @@ pub(super) const LIVE: &[Module] = modules!(
 );
 
 /// The scripts of a page with these modules beside the shared ones.
-pub(super) fn scripts(own: &[Module]) -> Markup {
+pub(super) fn scripts(own: &[Module]) -> Html {
     let imports: BTreeMap<&str, String> =
         SHARED.iter().chain(own).map(|(path, source)| (file_name(path), data_url(path, source))).collect();
     let (first, _) = own[0];
     let map = serde_json::to_string(&BTreeMap::from([("imports", imports)])).expect("keys are text");
 
     html! {
-        script type="importmap" { (PreEscaped(map)) }
-        script type="module" { (PreEscaped(format!("import '{}';", file_name(first)))) }
+        script type="importmap" { (Html::from_already_escaped(map)) }
+        script type="module" { (Html::from_already_escaped(format!("import '{}';", file_name(first)))) }
     }
 }
 

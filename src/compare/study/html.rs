@@ -7,7 +7,7 @@ use super::summary::opening;
 use super::text::{notes, size, table};
 use crate::render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
 use crate::render::times::short_ns;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_judges::report::format::{count, counted};
 
 /// Number of charts for a quantity, and how many are visible without a click.
@@ -42,7 +42,7 @@ pub(super) fn picture(results: &Results) -> Option<String> {
 }
 
 /// The section about a quantity.
-fn section(results: &Results, (place, quantity): (usize, Quantity)) -> Markup {
+fn section(results: &Results, (place, quantity): (usize, Quantity)) -> Html {
     let more = results.cells.len().saturating_sub(ROWS) as u64;
     html! {
         h2 { (quantity.name) }
@@ -83,7 +83,7 @@ fn groups<'a>(results: &'a Results, quantity: Quantity) -> Vec<Group<'a>> {
 }
 
 /// The charts of a time's distributions. All have the same scales.
-fn pictures(results: &Results, (place, quantity): (usize, Quantity)) -> Markup {
+fn pictures(results: &Results, (place, quantity): (usize, Quantity)) -> Html {
     let groups = groups(results, quantity);
     let all: Vec<Vec<Curve<'_>>> = groups.iter().map(|group| group.curves(place)).collect();
     let Some(axes) = Axes::around(all.iter().flatten()) else { return html! {} };
@@ -93,7 +93,7 @@ fn pictures(results: &Results, (place, quantity): (usize, Quantity)) -> Markup {
             curves((&id, &group.title, &group.description(results, place)), by(results), axes, &all[nth]);
         html! { @if groups.len() > 1 { h3 { (group.title) } } (chart.picture()) }
     };
-    let drawn: Vec<Markup> = (0..groups.len().min(PICTURES)).map(draw).collect();
+    let drawn: Vec<Html> = (0..groups.len().min(PICTURES)).map(draw).collect();
     let (shown, hidden) = drawn.split_at(SHOWN.min(drawn.len()));
     let left_out = groups.len().saturating_sub(PICTURES) as u64;
     html! {

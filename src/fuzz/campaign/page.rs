@@ -4,7 +4,7 @@ use super::tally::Campaign;
 use crate::render::html::{Grown, blocks, code, growth, table};
 use crate::render::page::{Block, FAINT, Grid, NO_KINDS};
 use crate::render::{html, page};
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_core::collections::SharedSort;
 use squall_fuzzer::fuzz::Cause;
 use squall_judges::report::format::{count, counted, moment, short};
@@ -39,7 +39,7 @@ impl Campaign {
     }
 
     /// A chart and a table of the findings, by when they were found.
-    fn findings_over_time(&self) -> Markup {
+    fn findings_over_time(&self) -> Html {
         if self.causes.is_empty() {
             return html! { p { @if self.total.failed == 0 { "No run failed." } @else { "None is new." } } };
         }
@@ -67,7 +67,7 @@ impl Campaign {
     }
 
     /// A finding with its smallest run.
-    fn finding(&self, number: usize, cause: &Cause, smallest: Option<&(String, String)>) -> Markup {
+    fn finding(&self, number: usize, cause: &Cause, smallest: Option<&(String, String)>) -> Html {
         let run = &cause.runs.smallest;
         html! {
             h3 { (number) ". " (cause.name()) }
@@ -86,7 +86,7 @@ impl Campaign {
         }
     }
 
-    fn what_was_covered(&self) -> Markup {
+    fn what_was_covered(&self) -> Html {
         let Some(covered) = &self.covered else { return html! {} };
         let grown = Grown { id: "coverage", title: "Coverage", counts: "points of coverage reached" };
         html! {

@@ -6,7 +6,7 @@ use crate::experiment::batch::Batch;
 use crate::render::page::capitalised;
 use crate::render::times::short_ns;
 use crate::render::verdict_words;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_judges::report::format::count;
 
 /// The summary as a self-contained page. `kind` names kinds of message.
@@ -45,7 +45,7 @@ fn title(batch: &Batch) -> String {
 }
 
 /// How to repeat the runs.
-fn origin(batch: &Batch) -> Markup {
+fn origin(batch: &Batch) -> Html {
     let total = batch.total();
     html! {
         p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (batch.seeds_text()) (batch.with()) }
@@ -54,7 +54,7 @@ fn origin(batch: &Batch) -> Markup {
 }
 
 /// A chart of the verdicts, if there are several.
-fn outcomes(batch: &Batch) -> Markup {
+fn outcomes(batch: &Batch) -> Html {
     let parts: Vec<(String, u64)> =
         batch.outcomes.runs_by_verdict.iter().map(|(verdict, runs)| (verdict.to_string(), *runs)).collect();
     let about = "Number of runs with each verdict. The table above has the numbers.";
@@ -62,7 +62,7 @@ fn outcomes(batch: &Batch) -> Markup {
 }
 
 /// A chart of the causes, if there are several.
-fn causes(batch: &Batch) -> Markup {
+fn causes(batch: &Batch) -> Html {
     let parts: Vec<(String, u64)> =
         batch.causes_by_time().into_iter().map(|(cause, sum)| (cause, sum.time_ns)).collect();
     let about = "Time without a leader in all runs, by cause. The table above has the numbers.";

@@ -6,7 +6,7 @@ use super::{PICTURE_STYLE, load_chart, tables};
 use crate::render::load::Load;
 use crate::render::over_time;
 use crate::render::times::short_ns;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use squall_core::statistics::median;
 use squall_judges::report::Report;
 use squall_judges::report::format::{count, counted, short};
@@ -35,12 +35,12 @@ impl<'a> Chart<'a> {
     }
 
     /// The chart in both widths. The style sheet shows the one that fits.
-    pub(crate) fn picture(&self) -> Markup {
+    pub(crate) fn picture(&self) -> Html {
         html! { div.picture { @for frame in [Frame::WIDE, Frame::NARROW] { (self.svg(frame, (self.draw)(frame))) } } }
     }
 
     /// The same with its description below it.
-    pub(crate) fn captioned(&self) -> Markup {
+    pub(crate) fn captioned(&self) -> Html {
         html! { (self.picture()) p.faint { (self.about) } }
     }
 
@@ -48,14 +48,14 @@ impl<'a> Chart<'a> {
     pub(crate) fn file(&self) -> String {
         let (height, content) = (self.draw)(Frame::WIDE);
         let content = html! {
-            style { (PreEscaped(PICTURE_STYLE)) }
+            style { (PICTURE_STYLE) }
             rect.ground width=(n(Frame::WIDE.width)) height=(n(height)) {}
             (content)
         };
         self.svg(Frame::WIDE, (height, content)).into_string() + "\n"
     }
 
-    fn svg(&self, frame: Frame, (height, content): Drawing) -> Markup {
+    fn svg(&self, frame: Frame, (height, content): Drawing) -> Html {
         let view = format!("0 0 {} {}", n(frame.width), n(height));
         let [title_id, about_id] =
             ["title", "about"].map(|part| format!("{}-{part}-{}", self.id, frame.name));
@@ -145,7 +145,7 @@ fn distribution(frame: Frame, kind: &str, lengths: &[u64], all: f64, marks: &[(f
 pub(super) type Parts<'a> = (&'a [(String, u64)], &'a dyn Fn(u64) -> String);
 
 /// A bar with this name, divided into parts; nothing unless there are several.
-pub(super) fn bar(labels: Labels<'_>, name: &str, parts: Parts<'_>) -> Markup {
+pub(super) fn bar(labels: Labels<'_>, name: &str, parts: Parts<'_>) -> Html {
     html! { @if parts.0.len() > 1 { (Chart::new(labels, |frame| stacked(frame, name, parts)).captioned()) } }
 }
 
@@ -157,7 +157,7 @@ pub(super) fn tidy(share: f64) -> String {
 }
 
 /// Client operations over time, and their latency.
-pub(super) fn service(report: &Report) -> Markup {
+pub(super) fn service(report: &Report) -> Html {
     let load = Load::of_run(report);
     let sides = [("", &load)];
     let Some(chart) = load_chart(&sides) else { return html! {} };
@@ -178,7 +178,7 @@ pub(super) fn service(report: &Report) -> Markup {
 }
 
 /// What became of the messages between nodes.
-pub(super) fn frames(report: &Report) -> Markup {
+pub(super) fn frames(report: &Report) -> Html {
     let bars = over_time::frames(report);
     if bars.is_empty() {
         return html! {};

@@ -7,7 +7,7 @@ use crate::render::diagnosis::timeline::{Lane, Shows, lanes, tick};
 use crate::render::diagnosis::{PAGE_ROWS, findings, history, standing};
 use crate::render::page::{NO_KINDS, Page};
 use crate::render::{diagnosis, page as document};
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_logs::{Cluster, Diagnosis};
 
 /// Height of a lane, and of the bars in it.
@@ -41,7 +41,7 @@ pub(crate) fn render(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>)) -> St
     page("Diagnosis of a cluster's logs", &body)
 }
 
-fn lines_of_outages(cluster: &Cluster) -> Markup {
+fn lines_of_outages(cluster: &Cluster) -> Html {
     let outages = history::outages(cluster);
     html! {
         @if !outages.is_empty() {
@@ -60,11 +60,11 @@ fn lines_of_outages(cluster: &Cluster) -> Markup {
     }
 }
 
-fn part(fill: impl FnOnce(&mut Page<'_>)) -> Markup {
+fn part(fill: impl FnOnce(&mut Page<'_>)) -> Html {
     blocks(&document::blocks(NO_KINDS, fill))
 }
 
-fn timeline(cluster: &Cluster, number: usize) -> Markup {
+fn timeline(cluster: &Cluster, number: usize) -> Html {
     let lanes = lanes(cluster);
     let about = "Who led, when clients could not write, and who was not serving; times in UTC.";
     let id = format!("timeline-{number}");

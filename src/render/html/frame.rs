@@ -1,6 +1,6 @@
 //! Widths, axes, legends and label positions of charts.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Left end of the time axis.
 pub(super) const LEFT: f64 = 72.0;
@@ -9,10 +9,10 @@ pub(super) const LEFT: f64 = 72.0;
 const LINE: f64 = 18.0;
 
 /// The height and the content of a chart, or of a part of it.
-pub(super) type Drawing = (f64, Markup);
+pub(super) type Drawing = (f64, Html);
 
 /// An item of a legend: a symbol of at most 24 by 14 units that is centred on (0, 0), and its meaning.
-pub(super) type Key<'a> = (Markup, &'a str);
+pub(super) type Key<'a> = (Html, &'a str);
 
 /// The room for a chart. Pages have each chart in two widths, since a scaled one would be too small to read
 /// on a phone.
@@ -40,7 +40,7 @@ impl Frame {
     }
 
     /// A horizontal grid line with its label.
-    pub(super) fn level(self, y: f64, text: &str) -> Markup {
+    pub(super) fn level(self, y: f64, text: &str) -> Html {
         html! {
             path.rule d=(format!("M{} {}H{}", n(LEFT), n(y), n(self.right()))) {}
             text.faint.end x=(n(LEFT - 6.0)) y=(n(y + 4.0)) { (text) }
@@ -87,12 +87,12 @@ pub(super) fn stack(parts: impl IntoIterator<Item = Drawing>) -> Drawing {
 }
 
 /// The symbol of a line of this CSS class.
-pub(super) fn line_symbol(class: &str) -> Markup {
+pub(super) fn line_symbol(class: &str) -> Html {
     html! { path class=(class) d="M-12 0h24" {} }
 }
 
 /// The symbol of an area of this CSS class.
-pub(super) fn area_symbol(class: &str) -> Markup {
+pub(super) fn area_symbol(class: &str) -> Html {
     html! { path class=(class) d="M-7 -7h16v14h-16z" {} }
 }
 
@@ -131,12 +131,12 @@ impl Axis {
     }
 
     /// Grid lines and labels of the axis.
-    pub(super) fn ticks(self, top: f64, bottom: f64) -> Markup {
+    pub(super) fn ticks(self, top: f64, bottom: f64) -> Html {
         self.ticks_with(top, bottom, label)
     }
 
     /// The same for other values than times. `label` gets a value and the step between two ticks.
-    pub(super) fn ticks_with(self, top: f64, bottom: f64, label: fn(u64, u64) -> String) -> Markup {
+    pub(super) fn ticks_with(self, top: f64, bottom: f64, label: fn(u64, u64) -> String) -> Html {
         let step = step(self.end, self.frame.steps);
         html! {
             path.rule d=(format!("M{} {}H{}", n(LEFT), n(bottom), n(self.frame.right()))) {}

@@ -4,7 +4,7 @@ use super::charts::{BOTTOM, Chart, HEIGHT, TOP};
 use super::frame::{Axis, Drawing, LEFT, n, stack, step};
 use super::tables::table;
 use crate::render::page::Grid;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_judges::report::format::count;
 
 /// Maximum number of rows in the table.
@@ -18,7 +18,7 @@ pub(crate) struct Grown<'a> {
 }
 
 /// The chart of these steps, each a number of runs and the value reached after them.
-pub(crate) fn growth(grown: &Grown<'_>, steps: &[(u64, u64)], runs: u64) -> Markup {
+pub(crate) fn growth(grown: &Grown<'_>, steps: &[(u64, u64)], runs: u64) -> Html {
     let Some(&(last, most)) = steps.last() else { return html! {} };
     let about = format!(
         "{} over the runs, in the order of their seeds: {} after {} of {} runs, and no more after that.",

@@ -4,7 +4,7 @@ use super::charts::{Chart, TOP};
 use super::frame::{Axis, Drawing, Frame, area_symbol, label, line_symbol, n, stack, step};
 use super::scatter::Scale;
 use crate::render::load::{Load, Point, Side, Spread, name_of_faults};
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_judges::report::format::counted;
 
 /// The bottom of the plot of the load, and of that of the latency.
@@ -136,7 +136,7 @@ fn latencies(load: &Load, axis: Axis, (low, high): (u64, u64)) -> Drawing {
 }
 
 /// The times, and a shade behind each fault.
-fn background(load: &Load, axis: Axis, bottom: f64) -> Markup {
+fn background(load: &Load, axis: Axis, bottom: f64) -> Html {
     html! {
         (axis.ticks(TOP, bottom))
         @for (x, width) in load.faults().into_iter().map(|(from, to)| axis.span(from, to)) {
@@ -152,7 +152,7 @@ fn curve(
     (line_class, band_class): (&str, &str),
     value: fn(&Point) -> Option<Spread>,
     y: &dyn Fn(u64) -> f64,
-) -> Markup {
+) -> Html {
     let (mut line, mut band, mut is_joined) = (String::new(), String::new(), false);
     for (spread, index) in load.points.iter().map(value).zip(0..) {
         if let Some(Spread { low, median, high }) = spread {

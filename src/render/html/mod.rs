@@ -22,7 +22,7 @@ pub use batch::{picture as picture_batch, render as render_batch};
 pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
 pub(super) use load::load_chart;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 pub(crate) use outages::{Service, outage_chart};
 pub(crate) use plot::{Line, Plot, Point};
 pub(crate) use scatter::{Dot, Look, scatter};
@@ -31,9 +31,9 @@ use squall_judges::report::{Report, RunVerdict, with_other};
 pub(crate) use tables::{blocks, code, headed, table};
 
 /// The style sheet of pages.
-const STYLE: &str = include_str!("page.css");
+const STYLE: Html = Html::from_already_escaped_const(include_str!("page.css"));
 /// The style sheet of charts.
-const PICTURE_STYLE: &str = include_str!("picture.css");
+const PICTURE_STYLE: Html = Html::from_already_escaped_const(include_str!("picture.css"));
 
 /// The report as a self-contained page. `kind` names kinds of message.
 ///
@@ -85,12 +85,12 @@ pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
 }
 
 /// A self-contained page.
-pub(crate) fn page(title: &str, body: &Markup) -> String {
-    styled_page(title, "", body)
+pub(crate) fn page(title: &str, body: &Html) -> String {
+    styled_page(title, &Html::default(), body)
 }
 
 /// The same with a further style sheet.
-pub(crate) fn styled_page(title: &str, own_style: &'static str, body: &Markup) -> String {
+pub(crate) fn styled_page(title: &str, own_style: &Html, body: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -100,7 +100,7 @@ pub(crate) fn styled_page(title: &str, own_style: &'static str, body: &Markup) -
                 meta name="color-scheme" content="light dark";
                 meta name="generator" content="Squall";
                 title { (title) }
-                style { (PreEscaped(PICTURE_STYLE)) (PreEscaped(STYLE)) (PreEscaped(own_style)) }
+                style { (PICTURE_STYLE) (STYLE) (own_style) }
             }
             body { main { (body) } }
         }
@@ -114,7 +114,7 @@ pub fn picture(report: &Report) -> Option<String> {
 }
 
 /// The verdict, the `outcome`, and how to repeat the run.
-fn opening(report: &Report, outcome: &[Block], undone: Option<&str>) -> Markup {
+fn opening(report: &Report, outcome: &[Block], undone: Option<&str>) -> Html {
     html! {
         p.verdict {
             "Verdict: " (verdict(report.verdict, undone))
@@ -133,7 +133,7 @@ fn opening(report: &Report, outcome: &[Block], undone: Option<&str>) -> Markup {
 }
 
 /// The [words](verdict_words) of a verdict, in their colour.
-fn verdict(verdict: RunVerdict, undone: Option<&str>) -> Markup {
+fn verdict(verdict: RunVerdict, undone: Option<&str>) -> Html {
     let is_incomplete = verdict == RunVerdict::Pass && undone.is_some();
     let class = if is_incomplete { "odd" } else { class(verdict) };
     html! { strong class=(class) { (verdict_words(verdict, undone)) } }

@@ -4,7 +4,7 @@ use super::charts::{BOTTOM, Chart, TOP};
 use super::curves::class;
 use super::frame::{Drawing, Frame, LEFT, line_symbol, n, rows, stack, step, wide};
 use crate::experiment::Metric;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_core::statistics::Interval;
 
 /// Lines are this far apart sideways, so that their intervals don't hide each other.
@@ -66,7 +66,7 @@ impl Plot {
         (BOTTOM + 4.0, content)
     }
 
-    fn line(&self, number: usize, frame: Frame, y: &dyn Fn(f64) -> f64) -> Markup {
+    fn line(&self, number: usize, frame: Frame, y: &dyn Fn(f64) -> f64) -> Html {
         let shift = SHIFT * (number as f64 - (self.lines.len() - 1) as f64 / 2.0);
         let known = self.lines[number].points.iter().enumerate();
         let points = Vec::from_iter(

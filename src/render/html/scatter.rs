@@ -2,7 +2,7 @@
 
 use super::charts::{Chart, Labels};
 use super::frame::{Drawing, Frame, LEFT, line_symbol, n, stack, wide};
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 use squall_judges::report::format::count;
@@ -69,7 +69,7 @@ impl Scale {
     }
 
     /// Vertical grid lines for a scale of nanoseconds, with as many labels as fit.
-    pub(super) fn grid(self, top: f64, bottom: f64) -> Markup {
+    pub(super) fn grid(self, top: f64, bottom: f64) -> Html {
         let mut free = 0.0;
         let mut label = |tick: f64| {
             let text = Duration::from_nanos(tick.round() as u64).to_string();
@@ -106,7 +106,7 @@ impl Scale {
 }
 
 /// The chart. `axes` are the names of the time and the rate.
-pub(crate) fn scatter(labels: Labels<'_>, axes: (&str, &str), dots: &[Dot]) -> Markup {
+pub(crate) fn scatter(labels: Labels<'_>, axes: (&str, &str), dots: &[Dot]) -> Html {
     let times = dots.iter().flat_map(|dot| {
         let (time, range) = dot.time;
         let range = range.map_or([time, time], |(low, high)| [low.max(1.0), high]);
@@ -179,7 +179,7 @@ fn names(frame: Frame, dots: &[Dot], place: &dyn Fn(&Dot) -> (f64, f64)) -> Vec<
     each.collect()
 }
 
-fn drawn(dot: &Dot, ((x, y), (from, above)): ((f64, f64), (f64, f64)), scale: Scale) -> Markup {
+fn drawn(dot: &Dot, ((x, y), (from, above)): ((f64, f64), (f64, f64)), scale: Scale) -> Html {
     let whisker = dot.time.1.filter(|_| dot.look != Look::Other);
     let whisker = whisker
         .map(|(low, high)| format!("M{} {}H{}", n(scale.at(low.max(1.0))), n(y), n(scale.at(high.max(1.0)))));
@@ -190,7 +190,7 @@ fn drawn(dot: &Dot, ((x, y), (from, above)): ((f64, f64), (f64, f64)), scale: Sc
     }
 }
 
-fn shape(look: Look, (x, y): (f64, f64), about: &str) -> Markup {
+fn shape(look: Look, (x, y): (f64, f64), about: &str) -> Html {
     let tooltip = html! { @if !about.is_empty() { title { (about) } } };
     match look {
         Look::Front => html! { circle.leader.mark cx=(n(x)) cy=(n(y)) r="5" { (tooltip) } },

@@ -2,13 +2,13 @@
 
 use crate::render::code_spans::{Piece, pieces};
 use crate::render::page::{BAD, Block, FAINT, GOOD, Grid, ODD};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Longer cells contain prose and need a readable width.
 const PROSE: usize = 24;
 
 /// The blocks in order.
-pub(crate) fn blocks(blocks: &[Block]) -> Markup {
+pub(crate) fn blocks(blocks: &[Block]) -> Html {
     let mut title = "";
     html! {
         @for block in blocks {
@@ -35,7 +35,7 @@ pub(crate) fn blocks(blocks: &[Block]) -> Markup {
     }
 }
 
-fn heading_of(title: &str, more: &str) -> Markup {
+fn heading_of(title: &str, more: &str) -> Html {
     html! {
         @if more.starts_with('(') {
             h2 { (title) " " small.faint { (more) } }
@@ -47,16 +47,16 @@ fn heading_of(title: &str, more: &str) -> Markup {
 }
 
 /// A table with a caption, which becomes a list of cards where it is too wide.
-pub(crate) fn table(caption: &str, grid: &Grid) -> Markup {
+pub(crate) fn table(caption: &str, grid: &Grid) -> Html {
     framed(caption, true, grid)
 }
 
 /// The same without a caption, for tables below a heading.
-pub(crate) fn headed(heading: &str, grid: &Grid) -> Markup {
+pub(crate) fn headed(heading: &str, grid: &Grid) -> Html {
     framed(heading, false, grid)
 }
 
-fn framed(title: &str, has_caption: bool, grid: &Grid) -> Markup {
+fn framed(title: &str, has_caption: bool, grid: &Grid) -> Html {
     let (columns, (head, first)) = (grid.columns(), grid.head());
     html! {
         // See `.table` in the style sheet.
@@ -93,7 +93,7 @@ fn letters(grid: &Grid, head: &[String], first: usize) -> usize {
 }
 
 /// A cell of the column with this `name`.
-fn cell(grid: &Grid, (row, column): (usize, usize), name: Option<&String>, text: &str) -> Markup {
+fn cell(grid: &Grid, (row, column): (usize, usize), name: Option<&String>, text: &str) -> Html {
     let style = grid.styles.iter().find(|(r, c, _)| (*r, *c) == (row, column)).map(|(_, _, style)| *style);
     let is_number = grid.right.contains(&column);
     let looks = [(GOOD, "good"), (ODD, "odd"), (BAD, "bad"), (FAINT, "faint")];
@@ -115,7 +115,7 @@ fn cell(grid: &Grid, (row, column): (usize, usize), name: Option<&String>, text:
 }
 
 /// Text with code in backticks.
-pub(crate) fn code(text: &str) -> Markup {
+pub(crate) fn code(text: &str) -> Html {
     html! {
         @for piece in pieces(text) {
             @match piece {

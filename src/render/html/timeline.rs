@@ -4,7 +4,7 @@ use super::charts::Chart;
 use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, n, rows, stack, wide};
 use super::tables;
 use crate::render::over_time;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_core::collections::SharedSort;
 use squall_core::replica::Role;
 use squall_core::time::Time;
@@ -78,7 +78,7 @@ fn draw(frame: Frame, report: &Report, timelines: &Timelines) -> Drawing {
 }
 
 /// Patterns, for states that colour alone doesn't distinguish.
-fn patterns(frame: Frame) -> Markup {
+fn patterns(frame: Frame) -> Html {
     html! {
         defs {
             pattern id={ "hatch-down-" (frame.name) } width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)" {
@@ -119,7 +119,7 @@ fn vacancies(report: &Report, axis: Axis) -> (Vec<Vacancy>, usize) {
     (all.collect(), left_out)
 }
 
-fn draw_vacancies(report: &Report, layout: &Layout, spans: &[Vacancy]) -> Markup {
+fn draw_vacancies(report: &Report, layout: &Layout, spans: &[Vacancy]) -> Html {
     let y = layout.vacancies;
     let name_at = |row: usize| y - 8.0 - ROW * row as f64;
     html! {
@@ -191,7 +191,7 @@ fn faults(report: &Report, axis: Axis) -> (Vec<Mark<'_>>, usize) {
     (marks, left_out)
 }
 
-fn draw_faults(layout: &Layout, marks: &[Mark<'_>], lanes: usize) -> Markup {
+fn draw_faults(layout: &Layout, marks: &[Mark<'_>], lanes: usize) -> Html {
     let bands = |mark: &Mark<'_>| -> Vec<(usize, usize)> {
         let nodes = mark.fault.nodes.iter().map(|node| (node.slot(), node.slot() + 1));
         if mark.fault.nodes.is_empty() { vec![(0, lanes)] } else { nodes.collect() }
@@ -233,7 +233,7 @@ const fn look(state: State) -> (&'static str, f64) {
 }
 
 /// A lane, with one path for each state.
-fn draw_lane(lane: &Lane, axis: Axis, top: f64) -> Markup {
+fn draw_lane(lane: &Lane, axis: Axis, top: f64) -> Html {
     let path = |state: State| {
         let height = BAR * look(state).1;
         let y = top + (LANE - BAR) / 2.0 + BAR - height;
@@ -254,7 +254,7 @@ fn draw_lane(lane: &Lane, axis: Axis, top: f64) -> Markup {
     }
 }
 
-fn shape(frame: Frame, state: State, path: &str) -> Markup {
+fn shape(frame: Frame, state: State, path: &str) -> Html {
     let class = look(state).0;
     html! {
         @match state {
@@ -289,7 +289,7 @@ fn notes(timelines: &Timelines, vacancies: usize, faults: usize, unnamed: usize)
 }
 
 /// The same as tables.
-pub(super) fn table(timelines: &Timelines) -> Markup {
+pub(super) fn table(timelines: &Timelines) -> Html {
     let (each, more) = over_time::stretches(timelines);
     html! {
         (tables::table("Time in each role", &over_time::roles(timelines)))

@@ -8,11 +8,11 @@ use super::text::timeout;
 use crate::explain::remedy::timers::costs::rate;
 use crate::render::html::{Dot, Look, scatter};
 use crate::render::times::short_mean;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_core::collections::SharedSort;
 
 /// The chart as HTML, with a caption.
-pub(super) fn picture(advice: &Advice) -> Markup {
+pub(super) fn picture(advice: &Advice) -> Html {
     // The important settings are drawn last, on top.
     let mut settings: Vec<&OfSetting> = advice.settings.iter().collect();
     settings.sort_shared_by_key(|results| (results.is_present, results.on_front));

@@ -4,7 +4,7 @@ use super::Content;
 use super::figures::{Badge, availability, how_often, leniency, sentence};
 use super::worst_runs::WorstRun;
 use crate::render::html::{code, outage_chart};
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_fuzzer::failure_modes::{Course, Row};
 use squall_judges::report::{option_for, program_for, shell_word};
 
@@ -17,7 +17,7 @@ pub(super) struct Card<'a> {
 }
 
 impl Card<'_> {
-    pub(super) fn render(&self) -> Markup {
+    pub(super) fn render(&self) -> Html {
         let Self { content, row, run, link } = *self;
         let is_worst =
             content.rows.iter().find(|row| !row.failures.is_assumed).is_some_and(|worst| worst.id == row.id);
@@ -44,7 +44,7 @@ impl Card<'_> {
         }
     }
 
-    fn figures(&self) -> Markup {
+    fn figures(&self) -> Html {
         let Self { content, row, .. } = *self;
         html! {
             dl {
@@ -65,7 +65,7 @@ impl Card<'_> {
         }
     }
 
-    fn chart(&self, run: &WorstRun) -> Markup {
+    fn chart(&self, run: &WorstRun) -> Html {
         let Self { content, row, .. } = *self;
         let mut sides = vec![("The worst run", &run.before)];
         sides.extend(run.after.as_ref().map(|(title, after)| (*title, after)));

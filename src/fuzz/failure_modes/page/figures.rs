@@ -3,7 +3,7 @@
 use super::Content;
 use crate::fuzz::failure_modes::notes::long_time;
 use crate::fuzz::failure_modes::text::time;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_fuzzer::failure_modes::{Course, Excuse, Row, Standing};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted, percent};
@@ -42,7 +42,7 @@ impl Badge {
         self <= Self::Accepted
     }
 
-    pub(super) fn render(self) -> Markup {
+    pub(super) fn render(self) -> Html {
         let (words, tone) = match self {
             Self::Unsafe => ("unsafe", "alarm"),
             Self::Fails => ("fails", "alarm"),
@@ -75,7 +75,7 @@ impl Content<'_> {
     }
 
     /// The result of the same row with the plan; none without a plan.
-    pub(super) fn with_plan(&self, row: &Row) -> Option<Markup> {
+    pub(super) fn with_plan(&self, row: &Row) -> Option<Html> {
         let plan = self.planned?;
         let is_gone =
             row.id.is_about_layout() && plan.testbed.weaknesses_of_layout().all(|(name, _)| name != row.id);
@@ -90,7 +90,7 @@ impl Content<'_> {
         })
     }
 
-    pub(super) fn result(&self, row: &Row) -> Markup {
+    pub(super) fn result(&self, row: &Row) -> Html {
         html! { (Badge::of_row(row).render()) " " (self.outage(row)) }
     }
 

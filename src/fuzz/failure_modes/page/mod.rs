@@ -19,10 +19,10 @@ use crate::render::html::{blocks, styled_page};
 use crate::render::page::Block;
 use card::Card;
 use figures::Badge;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_fuzzer::failure_modes::{Family, Row, Testbed};
 
-const STYLE: &str = include_str!("page.css");
+const STYLE: Html = Html::from_already_escaped_const(include_str!("page.css"));
 
 /// What the page says.
 pub(crate) struct Content<'a> {
@@ -60,7 +60,7 @@ impl Content<'_> {
             }
             section #closing { (blocks(&self.closing)) }
         };
-        styled_page(self.title, STYLE, &body)
+        styled_page(self.title, &STYLE, &body)
     }
 
     /// The rows of each family. Failing rows come first, and so do their families.
@@ -77,7 +77,7 @@ impl Content<'_> {
 }
 
 /// Blocks among which a diff gets its colours. Only a diff has marked lines: flags begin with `-` too.
-fn with_diffs(all: &[Block]) -> Markup {
+fn with_diffs(all: &[Block]) -> Html {
     let is_diff =
         |block: &Block| matches!(block, Block::Lines(lines) if lines.iter().any(|(is_added, _)| *is_added));
     html! {

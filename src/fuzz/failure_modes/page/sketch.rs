@@ -2,7 +2,7 @@
 //!
 //! They are made from the run's report, so a new failure mode needs no drawing of its own.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_core::trace::ActionKind;
@@ -25,7 +25,7 @@ const MOST_LABELLED: u32 = 9;
 const LONGEST_SITE: usize = 10;
 
 /// A drawing of each fault of a run. One that recurs is drawn as it first came.
-pub(super) fn sketches(testbed: &Testbed, report: &Report) -> Markup {
+pub(super) fn sketches(testbed: &Testbed, report: &Report) -> Html {
     let begun: Vec<&FaultSpan> = report.faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
 
     // An operation may bring in nodes that are no members at first.
@@ -91,7 +91,7 @@ impl Sketch<'_> {
         format!("{}: {targets}{repeats}", action.noun())
     }
 
-    fn drawing(&self) -> Markup {
+    fn drawing(&self) -> Html {
         let nodes = || (1..=self.size).map(NodeId);
         let top = -RING.1 - MARGIN;
         let bottom = nodes().map(|node| self.place(node).1).fold(top, f64::max) + MARGIN;
@@ -105,7 +105,7 @@ impl Sketch<'_> {
     }
 
     /// One line if both directions fare alike, and otherwise an arrow for each.
-    fn link(&self, one: NodeId, other: NodeId) -> Markup {
+    fn link(&self, one: NodeId, other: NodeId) -> Html {
         match (self.hits(one, other), self.hits(other, one)) {
             (false, false) if !self.is_labelled() => html! {},
             (there, back) if there == back => self.line(one, other, false),
@@ -114,7 +114,7 @@ impl Sketch<'_> {
     }
 
     /// A line is drawn along the x axis, and then turned into its place.
-    fn line(&self, from: NodeId, to: NodeId, is_arrow: bool) -> Markup {
+    fn line(&self, from: NodeId, to: NodeId, is_arrow: bool) -> Html {
         let ((x, y), (to_x, to_y)) = (self.place(from), self.place(to));
         let (length, angle) = (libm::hypot(to_x - x, to_y - y), libm::atan2(to_y - y, to_x - x).to_degrees());
         let (gap, side) = (self.radius() + 3.0, if is_arrow { 5 } else { 0 });
@@ -138,7 +138,7 @@ impl Sketch<'_> {
         }
     }
 
-    fn node(&self, node: NodeId) -> Markup {
+    fn node(&self, node: NodeId) -> Html {
         let (x, y) = self.place(node);
         let is_hit = self.fault.nodes.contains(node);
         let is_down = is_hit && self.fault.action.takes_down();

@@ -3,7 +3,7 @@
 use super::Content;
 use super::figures::{Badge, how_often, sentence};
 use crate::fuzz::failure_modes::notes::is_counted;
-use maud::{Markup, html};
+use maud::{Html, html};
 use squall_fuzzer::failure_modes::{Course, Row};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::percent;
@@ -11,7 +11,7 @@ use squall_judges::report::format::percent;
 /// Further rows are only named or counted, so that the plan stays near the top.
 const MOST_DESCRIBED: usize = 6;
 
-pub(super) fn what_fails(content: &Content<'_>) -> Markup {
+pub(super) fn what_fails(content: &Content<'_>) -> Html {
     let rows_that = |badge| Vec::from_iter(content.rows.iter().filter(|row| Badge::of_row(row) == badge));
     let weak = [Badge::Unsafe, Badge::Fails, Badge::Accepted].map(rows_that).concat();
     let (described, further) = weak.split_at(weak.len().min(MOST_DESCRIBED));
@@ -55,7 +55,7 @@ pub(super) fn tally(rows: &[&Row]) -> String {
     Vec::from_iter(parts.into_iter().flatten()).join("; ")
 }
 
-fn weakness(content: &Content<'_>, row: &Row) -> Markup {
+fn weakness(content: &Content<'_>, row: &Row) -> Html {
     html! {
         li {
             div { strong { (link(row)) } br; (sentence(row)) }
@@ -72,7 +72,7 @@ fn weakness(content: &Content<'_>, row: &Row) -> Markup {
 }
 
 /// A sentence with the least available of these rows.
-fn degraded(mut rows: Vec<&Row>) -> Markup {
+fn degraded(mut rows: Vec<&Row>) -> Html {
     // The headline does not count rows with an assumed capacity either.
     rows.retain(|row| !row.only_informs());
     rows.sort_by(|one, other| one.impact.served.total_cmp(&other.impact.served));
@@ -92,7 +92,7 @@ fn degraded(mut rows: Vec<&Row>) -> Markup {
 }
 
 /// A sentence that links to these rows; nothing if there are none.
-fn named(label: &str, rows: &[&Row]) -> Markup {
+fn named(label: &str, rows: &[&Row]) -> Html {
     html! {
         @if !rows.is_empty() {
             p {
@@ -107,7 +107,7 @@ fn named(label: &str, rows: &[&Row]) -> Markup {
     }
 }
 
-fn link(row: &Row) -> Markup {
+fn link(row: &Row) -> Html {
     html! { a href={ "#" (row.id) } { (row.id) } }
 }
 

@@ -7,7 +7,7 @@ use crate::fuzz::failure_modes::plan::RemedyPlan;
 use crate::render::html::Service;
 use crate::render::run_page;
 use crate::system::files::was_interrupted;
-use maud::Markup;
+use maud::Html;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::Time;
 use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
@@ -24,7 +24,7 @@ pub(crate) struct WorstRuns(pub(super) Vec<WorstRun>);
 
 pub(super) struct WorstRun {
     pub(super) row: RowId,
-    pub(super) sketches: Markup,
+    pub(super) sketches: Html,
     pub(super) before: Service,
     /// The title and the service of a run with the plan.
     pub(super) after: Option<(&'static str, Service)>,
