@@ -216,9 +216,10 @@ impl TableReport<'_> {
             Some(_) => "; reads may be stale",
             None => "",
         };
-        let file = match self.row(RowId::AsWritten).map(|row| row.standing) {
-            Some(Standing::Fails) => "fails as it is written; ",
-            Some(Standing::Untested) => "no verdict as it is written; ",
+        let file = match self.row(RowId::AsWritten).map(|row| (row.standing, row.fails_own_seed)) {
+            Some((Standing::Fails, true)) => "fails as it is written; ",
+            Some((Standing::Fails, false)) => "fails as it is written with some seeds; ",
+            Some((Standing::Untested, _)) => "no verdict as it is written; ",
             _ => "",
         };
         format!("{safety}{file}{}{reads}", self.survival())

@@ -25,6 +25,20 @@ fn a_file_that_run_fails_fails_its_table_unless_that_row_is_accepted() {
 }
 
 #[test]
+fn the_headline_says_whether_run_fails_too() {
+    let failover = r#"faults: [(id: "crash", at: "5s", for: "1s", do: Crash(Leader))],
+        expect: [LeaderWithin(bound: "200ms", after: Fault("crash"))]"#;
+    for (seed, code, headline) in
+        [(1, 3, "fails as it is written;"), (2, 0, "fails as it is written with some seeds;")]
+    {
+        let cluster = Cluster::new("voters: 3", &format!("seed: {seed}, {failover}"));
+        exits(&squall(["run", &cluster.file]), code);
+        let text = stdout(&cluster.fuzz(&[ONLY]));
+        assert!(text.contains(headline), "{text}");
+    }
+}
+
+#[test]
 fn the_scenario_in_a_baseline_supplies_the_row() {
     let [sound, weak] = ["12s", "6s"].map(upgrade);
     let [of_sound, of_weak] = [&sound, &weak].map(Cluster::saved_baseline);
