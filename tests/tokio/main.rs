@@ -1,4 +1,5 @@
-//! The tests of `squall::tokio`. They need `--cfg tokio_unstable`, so `examples/tokio-raft` builds them.
+//! The tests of `squall::tokio`. They need `--cfg tokio_unstable`, so `examples/tokio-raft` builds them:
+//! run `cargo test --test bridge` there.
 
 mod owner;
 mod rules;
