@@ -12,7 +12,7 @@ use squall_core::trace::{Body, Record};
 use squall_fuzzer::runner::Run;
 use squall_judges::report::Report;
 use squall_judges::report::format::{moment, rounded};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The entries of the schema that take nodes down, or ask a leader for something.
 const AIMS: [&str; 10] =
@@ -29,7 +29,7 @@ fn what_is_said_of_nodes_and_requests_agrees_with_the_trace() {
         let run = Run::new(&plan).observed_by(&mut records).judge();
         let report = Report::new(&plan, &run.judges, &run.outcome);
 
-        let (trace, known) = (Trace(records), claims.untrue.len());
+        let (trace, known) = (Trace::new(&records), claims.untrue.len());
         claims.of_periods(&report, &trace);
         claims.of_returns(&report, &trace);
         claims.of_requests(&report, &trace);
@@ -94,14 +94,15 @@ impl Claims {
 
     /// The outcomes in the table of faults.
     fn of_requests(&mut self, report: &Report, trace: &Trace) {
+        let refusals =
+            trace.refusals.iter().map(|(at, _, why)| format!("refused: {why} at {}", rounded(*at)));
+        let refusals = BTreeSet::from_iter(refusals);
+
         for (number, fault) in (0..).zip(report.faults.iter().filter(|fault| fault.from_ns.is_some())) {
             let Some(outcome) = fault.outcome.as_ref().filter(|text| text.starts_with("refused")) else {
                 continue;
             };
-            let mut refusals = trace.refusals();
-            let has_record =
-                refusals.any(|(at, _, why)| *outcome == format!("refused: {why} at {}", rounded(at)));
-            let is_true = has_record && !trace.was_begun(number);
+            let is_true = refusals.contains(outcome) && !trace.begun_faults.contains(&number);
             self.check("was refused", is_true, &format!("{} {}: {outcome}", fault.name, fault.nodes));
         }
     }
@@ -111,14 +112,13 @@ impl Claims {
         let text = Vec::from_iter(text.split_whitespace()).join(" ");
         for (place, _) in text.match_indices(" refused it at ") {
             let sentence = &text[text[..place].rfind(' ').map_or(0, |blank| blank + 1)..];
-            let mut refusals = trace.refusals();
-            let is_true = refusals.any(|(at, node, why)| {
-                sentence.starts_with(&format!("{node} refused it at {}: {why}.", moment(at)))
+            let is_true = trace.refusals.iter().any(|(at, node, why)| {
+                sentence.starts_with(&format!("{node} refused it at {}: {why}.", moment(*at)))
             });
             self.check("refused it", is_true, &text);
         }
         if text.contains(" was refused") {
-            self.check("was refused", trace.refusals().next().is_some(), &text);
+            self.check("was refused", !trace.refusals.is_empty(), &text);
         }
         if let Some((_, stuck)) = text.split_once("Stuck the nodes at the end") {
             for node in subjects(stuck, &[" is down.", " are down."]) {
@@ -135,17 +135,48 @@ fn subjects(text: &str, predicates: &[&str]) -> Vec<NodeId> {
     places.flat_map(|(place, _)| text[..place].rsplit(' ').map_while(node)).collect()
 }
 
-struct Trace(Vec<Record>);
+/// What the claims are checked against. It is collected once, since a storm can have thousands of faults.
+#[derive(Default)]
+struct Trace {
+    /// Each end and each start of a node's process, with whether the node is down afterwards.
+    turns: BTreeMap<NodeId, Vec<(Time, bool)>>,
+    /// When which node refused a change or a handover, and why.
+    refusals: Vec<(Time, NodeId, String)>,
+    /// The numbers of the faults whose request a leader began to carry out.
+    begun_faults: BTreeSet<u32>,
+}
 
 impl Trace {
-    /// Each end and each start of a node's process, with whether the node is down afterwards.
+    fn new(records: &[Record]) -> Self {
+        let (mut trace, mut requests) = (Self::default(), BTreeMap::new());
+        for record in records {
+            if let Body::FaultStarted { fault, .. } = record.body {
+                requests.insert(record.id, fault);
+            }
+            let (time, Some(node)) = (record.time, record.node.as_node()) else { continue };
+            match record.body {
+                Body::Crashed | Body::Stopped { .. } => {
+                    trace.turns.entry(node).or_default().push((time, true))
+                }
+                Body::Booted { .. } => trace.turns.entry(node).or_default().push((time, false)),
+                Body::Change { step: ChangeStep::Refused(why), .. } => {
+                    trace.refusals.push((time, node, why.to_string()));
+                }
+                Body::Transfer { step: TransferStep::Refused(why), .. } => {
+                    trace.refusals.push((time, node, why.to_string()));
+                }
+                Body::Change { step: ChangeStep::Begun, .. }
+                | Body::Transfer { step: TransferStep::Begun, .. } => {
+                    trace.begun_faults.extend(record.cause.and_then(|cause| requests.get(&cause)));
+                }
+                _ => {}
+            }
+        }
+        trace
+    }
+
     fn turns(&self, node: NodeId) -> impl Iterator<Item = (Time, bool)> {
-        let own = self.0.iter().filter(move |record| record.node.as_node() == Some(node));
-        own.filter_map(|record| match record.body {
-            Body::Crashed | Body::Stopped { .. } => Some((record.time, true)),
-            Body::Booted { .. } => Some((record.time, false)),
-            _ => None,
-        })
+        self.turns.get(&node).into_iter().flatten().copied()
     }
 
     fn is_down_at(&self, node: NodeId, time: Time) -> bool {
@@ -159,31 +190,5 @@ impl Trace {
     fn is_down_within(&self, node: NodeId, from: Time, to: Time) -> bool {
         let later = self.turns(node).map(|(at, _)| at).filter(|at| (from..to).contains(at));
         later.chain([from]).any(|time| self.is_down_at(node, time))
-    }
-
-    /// When which node refused a change or a handover, and why.
-    fn refusals(&self) -> impl Iterator<Item = (Time, NodeId, String)> {
-        self.0.iter().filter_map(|record| {
-            let why = match record.body {
-                Body::Change { step: ChangeStep::Refused(why), .. } => why.to_string(),
-                Body::Transfer { step: TransferStep::Refused(why), .. } => why.to_string(),
-                _ => return None,
-            };
-            Some((record.time, record.node.as_node()?, why))
-        })
-    }
-
-    /// Whether a leader began what the fault with this number asked for.
-    fn was_begun(&self, number: u32) -> bool {
-        let is_request =
-            |record: &&Record| matches!(record.body, Body::FaultStarted { fault, .. } if fault == number);
-        let request = self.0.iter().find(is_request).map(|record| record.id);
-        self.0.iter().filter(|record| record.cause.is_some() && record.cause == request).any(|record| {
-            matches!(
-                record.body,
-                Body::Change { step: ChangeStep::Begun, .. }
-                    | Body::Transfer { step: TransferStep::Begun, .. }
-            )
-        })
     }
 }
