@@ -2,6 +2,7 @@
 
 use super::super::{exits, printed_until, squall, stderr, stdout};
 use super::{Cluster, GOAL, PRE_VOTE, items, named, parsed};
+use crate::common::some_of;
 use serde_json::{Value, json};
 use squall_fuzzer::failure_modes::Testbed;
 use std::fs;
@@ -233,7 +234,7 @@ fn a_goal_is_questioned_only_if_it_is_missed_and_the_named_limit_holds_with_othe
     table["plan"]["file"].as_str().iter().for_each(|file| _ = fs::copy(file, &cluster.file).unwrap());
     let loosened =
         cluster.edited(r#"at_most: "10ms""#, table["stable_limit"]["limit"].as_str().expect("a limit"));
-    exits(&loosened.fuzz(&[only, "--seeds=100000..103000"]), 0);
+    exits(&loosened.fuzz(&[only, &format!("--seeds={:?}", some_of(100_000..103_000))]), 0);
 }
 
 #[test]

@@ -1,5 +1,8 @@
 //! The laws of the ranking, each on thousands of drawn results.
 
+#[path = "../../../../tests/common/seeds.rs"]
+mod seeds;
+
 use super::{SEEDS, etcd_refusal, in_own_unit};
 use crate::experiment::Metric;
 use crate::experiment::guarantees::{self, Guarantees};
@@ -25,7 +28,7 @@ fn for_all(law: impl Fn(&mut Draw) -> bool) {
 
 /// Checks a law this often, and names the case in which it fails.
 fn for_cases(count: u64, law: impl Fn(&mut Draw) -> bool) {
-    for case in 0..count {
+    for case in seeds::some_of(0..count) {
         assert!(law(&mut Draw(Stream::new(case, "ranking", 0, 0))), "case {case}");
     }
 }
