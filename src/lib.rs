@@ -322,7 +322,7 @@ pub mod internal {
     /// `squall gallery`.
     pub mod gallery {
         pub use crate::fuzz::gallery::{
-            Breaks, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, Verdict, hunt, race,
+            Breaks, BugResult, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, hunt, race,
         };
     }
 }

@@ -4,9 +4,9 @@
 //! go on to their end. Pairs of faults are left out, as they are never thinned.
 
 use crate::scenarios::draw_with_load;
-use crate::{FURTHER_ROUND, fuzz, row, testbed};
+use crate::{FURTHER_ROUND, fuzz, row, under_test};
 use squall::Run;
-use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
 use squall_judges::report::RunVerdict;
 
 const RATES: [u64; 3] = [300, 500, 1_000];
@@ -29,7 +29,7 @@ pub(crate) fn measure(first: u64, count: u64) {
     let mut totals = Totals::default();
     let drawn = (first..).map(|number| draw_with_load(number, &RATES));
     for one in
-        drawn.filter(|one| one.is_sound && testbed(&one.text).thinning().is_some()).take(count as usize)
+        drawn.filter(|one| one.is_sound && under_test(&one.text).thinning().is_some()).take(count as usize)
     {
         check(&one.text, &mut totals);
         println!("{}\n{totals:?}", one.text);
@@ -47,16 +47,17 @@ fn check(text: &str, totals: &mut Totals) {
         } else if result["assumed"] == false && ![RowId::TwoFaults, RowId::AsWritten].contains(&id) {
             totals.passing_rows += 1;
             totals.thinned_rows += u64::from(result["thin_runs"] != 0);
-            totals.lost_weaknesses += u64::from(fails_often(id, &testbed(text)));
+            totals.lost_weaknesses += u64::from(fails_often(id, &under_test(text)));
         }
     }
 }
 
-fn fails_often(row: RowId, testbed: &Testbed) -> bool {
-    let mut seeds = (FURTHER_ROUND * testbed.seeds_per_round()..).filter(|seed| testbed.row_of(*seed) == row);
+fn fails_often(row: RowId, under_test: &ClusterUnderTest) -> bool {
+    let mut seeds =
+        (FURTHER_ROUND * under_test.seeds_per_round()..).filter(|seed| under_test.row_of(*seed) == row);
     let fails = |seed: &u64| {
-        let mut plan = testbed.draw(*seed).plan;
-        plan.change_clients(|clients| clients.start = testbed.plan.clients_start());
+        let mut plan = under_test.draw(*seed).plan;
+        plan.change_clients(|clients| clients.start = under_test.plan.clients_start());
         Run::new(&plan).judge().assess().verdict >= RunVerdict::Expectation
     };
 

@@ -15,7 +15,7 @@ mod sound;
 mod table;
 
 use serde_json::Value;
-use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
 use squall_language::scenario;
 use std::process::Command;
 
@@ -46,8 +46,8 @@ fn row(name: &str) -> RowId {
     RowId::named(name).expect("a row")
 }
 
-fn testbed(text: &str) -> Testbed {
-    Testbed::new(&scenario::read(text).expect("a valid scenario").0, text, None)
+fn under_test(text: &str) -> ClusterUnderTest {
+    ClusterUnderTest::new(&scenario::read(text).expect("a valid scenario").0, text, None)
 }
 
 /// The answer of `squall fuzz` for a scenario, and the text of that scenario with its plan.

@@ -4,11 +4,11 @@
 //! cure is false if its row fails over a tenth of 60 further, whole runs with the faults that it failed by.
 
 use crate::mutations::{MUTATIONS, Mutation};
-use crate::{FURTHER_ROUND, fuzz, row, testbed};
+use crate::{FURTHER_ROUND, fuzz, row, under_test};
 use serde_json::Value;
 use squall::Run;
 use squall_core::rng::{Stream, below};
-use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
 use squall_judges::report::RunVerdict;
 use squall_language::scenario;
 
@@ -85,7 +85,7 @@ fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
     let drawn = rows(&plan["cured"]).filter(|row| *row != RowId::AsWritten);
     for cured in drawn.filter(|row| *row != RowId::TwoFaults || !has_weak_mode) {
         totals.cured_rows += 1;
-        let failed = failed_runs(cured, &testbed(harmed), &testbed(planned));
+        let failed = failed_runs(cured, &under_test(harmed), &under_test(planned));
         if failed * 10 > FURTHER_RUNS {
             totals.false_cures += 1;
             println!("  {cured} fails {failed} runs");
@@ -94,7 +94,7 @@ fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
 }
 
 /// How many further runs of a row fail for a variant, with the faults of the original.
-fn failed_runs(row: RowId, original: &Testbed, variant: &Testbed) -> usize {
+fn failed_runs(row: RowId, original: &ClusterUnderTest, variant: &ClusterUnderTest) -> usize {
     let seeds = (FURTHER_ROUND * original.seeds_per_round()..).filter(|seed| original.row_of(*seed) == row);
     let fails = |seed: &u64| {
         let plan = original.draw_for(variant, *seed, original.schedule).plan;

@@ -5,7 +5,7 @@
 
 use crate::scenarios::{Drawn, draw};
 use squall::{Fuzzer, Run};
-use squall_fuzzer::failure_modes::{Excuses, Observation, Row, SeedRun, Table, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, Observation, Row, SeedRun, Table};
 use squall_judges::report::RunVerdict;
 use squall_language::scenario;
 
@@ -48,18 +48,18 @@ fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
     }
 
     let (plan, _) = scenario::read(text).expect("it was read before");
-    let testbed = Testbed::new(&plan, text, None);
+    let under_test = ClusterUnderTest::new(&plan, text, None);
     let counts = |test: &u64| {
-        !Table { runs: vec![(*test, SeedRun::full(&testbed, *test).observation)], ..Table::default() }
-            .rows(&testbed, &Excuses::default())
+        !Table { runs: vec![(*test, SeedRun::full(&under_test, *test).observation)], ..Table::default() }
+            .rows(&under_test, &Excuses::default())
             .iter()
             .any(Row::only_informs)
     };
-    let runs: Vec<_> = (0..testbed.seeds_per_round())
+    let runs: Vec<_> = (0..under_test.seeds_per_round())
         .filter(counts)
-        .flat_map(|test| reference_runs(&testbed, test, totals))
+        .flat_map(|test| reference_runs(&under_test, test, totals))
         .collect();
-    let rows = Table { runs, ..Table::default() }.rows(&testbed, &Excuses::default());
+    let rows = Table { runs, ..Table::default() }.rows(&under_test, &Excuses::default());
     for row in rows.iter().filter(|row| row.failed * 10 >= row.runs) {
         totals.weak_rows += 1;
         if fails(row.id.name()) {
@@ -71,12 +71,13 @@ fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
 }
 
 /// The runs with the test of a seed, until it is clear whether a tenth of them fail.
-fn reference_runs(testbed: &Testbed, test: u64, totals: &mut Totals) -> Vec<(u64, Observation)> {
+fn reference_runs(under_test: &ClusterUnderTest, test: u64, totals: &mut Totals) -> Vec<(u64, Observation)> {
     let (mut runs, mut failed) = (Vec::new(), 0);
-    for seed in
-        (FIRST_REFERENCE_ROUND..).map(|round| round * testbed.seeds_per_round() + test).take(REFERENCE_RUNS)
+    for seed in (FIRST_REFERENCE_ROUND..)
+        .map(|round| round * under_test.seeds_per_round() + test)
+        .take(REFERENCE_RUNS)
     {
-        let run = SeedRun::full(testbed, seed);
+        let run = SeedRun::full(under_test, seed);
         if run.assessment.cut && runs.len() % REPEATED_EVERY == 0 {
             totals.early_ends_repeated += 1;
             let whole = Run::new(&run.plan).judge().assess();

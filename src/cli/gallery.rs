@@ -6,7 +6,7 @@ use super::numbers::between;
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
 use crate::fuzz::gallery::bugs_report::{self, APART, Effort};
-use crate::fuzz::gallery::{Exhibit, GALLERY, OutagesReport, RaceReport, Verdict};
+use crate::fuzz::gallery::{BugResult, Exhibit, GALLERY, OutagesReport, RaceReport};
 use crate::render::json_document::JsonDocument;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
@@ -118,7 +118,7 @@ fn bugs(
     let verdicts = bugs_report::verdicts(exhibits, &profile, effort, arguments.jobs.threads())
         .map_err(|errors| anyhow::anyhow!("{errors}"))?;
 
-    let status = status(verdicts.iter().all(Verdict::caught));
+    let status = status(verdicts.iter().all(BugResult::caught));
     if arguments.printed.is_json() {
         answer::give_judged(
             JsonDocument::new(&bugs_report::Document::new(&verdicts, profile.name, effort)),

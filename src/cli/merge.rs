@@ -14,14 +14,14 @@ use crate::fuzz::campaign::{
     Campaign, Findings, Folder, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::fuzz::failure_modes::{Baseline, TableReport, follow_up, run_as_written};
+use crate::fuzz::failure_modes::{TableBaseline, TableReport, follow_up, run_as_written};
 use crate::render::page::Detail;
 use crate::system::build;
 use crate::system::files::kinds::Kind;
 use crate::system::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::failure_modes::{Table, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Table};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
@@ -168,15 +168,16 @@ fn merge_table(
     let folder = arguments.out.as_deref().filter(|_| can_repeat);
     arguments.gate.register_outputs(folder, output)?;
     plan.events = header.events;
-    let mut testbed = Testbed::new(&plan, &header.text, header.recover_within);
-    testbed.may_lack_rows = !can_repeat;
-    let baseline = arguments.gate.baseline(&testbed, &header.named, output)?;
+    let mut under_test = ClusterUnderTest::new(&plan, &header.text, header.recover_within);
+    under_test.may_lack_rows = !can_repeat;
+    let baseline = arguments.gate.baseline(&under_test, &header.named, output)?;
     if arguments.gate.option_for_baseline().is_some() && !can_repeat {
         return Err(Failure::bad_input(
             "a baseline needs results of this version\nhelp: repeat the shards, or use `squall diff`",
         ));
     }
-    if baseline.as_ref().is_some_and(Baseline::lacks_tcp) && scenario::with_datagrams(&header.text).is_some()
+    if baseline.as_ref().is_some_and(TableBaseline::lacks_tcp)
+        && scenario::with_datagrams(&header.text).is_some()
     {
         return Err(Failure::bad_input(
             "the baseline has no TCP, but these shards ran with it\n\
@@ -190,7 +191,7 @@ fn merge_table(
     let mut table = Table::default();
     if let Some(first) = header.ranges().first().filter(|_| can_repeat) {
         let count = header.ranges().iter().map(|seeds| seeds.end.saturating_sub(seeds.start)).sum();
-        run_as_written(&mut table, &testbed, first.start, count, &runner);
+        run_as_written(&mut table, &under_test, first.start, count, &runner);
     }
 
     let add = |sample: Sample, line: &str| {
@@ -201,10 +202,10 @@ fn merge_table(
     };
 
     if can_repeat {
-        follow_up(&mut table, &testbed, &runner);
+        follow_up(&mut table, &under_test, &runner);
     }
 
-    let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
+    let mut answer = TableReport::new(&under_test, table, &arguments.gate.accept, baseline.as_ref(), &runner);
     answer.made_by(&header.version, header.table_revision);
     if !missing.is_empty() {
         answer.incomplete = Some("seeds are missing");

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const NO_ENVIRONMENT: [&str; 4] = ["build", "labels", "annotations", "healthcheck"];
 
 /// The number of a setting, and what becomes of it.
-type Verdict = (usize, Fate);
+type SettingFate = (usize, Fate);
 
 /// # Errors
 /// If the server would not start with its command.
@@ -56,7 +56,7 @@ pub(super) fn withhold(
 }
 
 /// In a unit and its drop-ins the last assignment counts, and an empty one discards all before it.
-fn by_units(all: &[&Setting]) -> Vec<Verdict> {
+fn by_units(all: &[&Setting]) -> Vec<SettingFate> {
     let unset = all.iter().filter(|setting| setting.entry.key == "UnsetEnvironment");
     let unset = BTreeSet::from_iter(unset.map(|name| name.entry.value.as_str()));
 
@@ -79,7 +79,11 @@ fn by_units(all: &[&Setting]) -> Vec<Verdict> {
 }
 
 /// What a file of variables means depends on the unit or the script that reads it.
-fn by_environment_files(files: &[(String, String)], all: &[&Setting], settings: &Settings) -> Vec<Verdict> {
+fn by_environment_files(
+    files: &[(String, String)],
+    all: &[&Setting],
+    settings: &Settings,
+) -> Vec<SettingFate> {
     let has_command = all.iter().any(|setting| setting.begins_command());
     let units = all.iter().filter(|setting| setting.entry.key == "[Service]");
     let units = BTreeSet::from_iter(units.map(|unit| unit.part.file));
@@ -116,7 +120,7 @@ fn by_environment_files(files: &[(String, String)], all: &[&Setting], settings: 
 }
 
 /// A server gets only the flags and variables of its own container, and the config maps that are named.
-fn by_containers(system: System, all: &[&Setting]) -> Vec<Verdict> {
+fn by_containers(system: System, all: &[&Setting]) -> Vec<SettingFate> {
     let is_server = |setting: &&&Setting| setting.program() == Some(system) && !setting.entry.is_for_others;
     let with_server = BTreeSet::from_iter(all.iter().filter(is_server).map(|setting| setting.part));
     let has_pod = all
@@ -158,7 +162,7 @@ fn by_containers(system: System, all: &[&Setting]) -> Vec<Verdict> {
 
 /// Compose merges its files, but an override's command, or its value with `!override` or `!reset`, replaces
 /// the whole value. Of two overrides the later one counts.
-fn by_overrides(all: &[&Setting]) -> Vec<Verdict> {
+fn by_overrides(all: &[&Setting]) -> Vec<SettingFate> {
     let marks = all.iter().filter(|setting| setting.entry.key == syntax::REPLACES);
     let last_files = BTreeMap::from_iter(marks.map(|mark| (mark.entry.value.as_str(), mark.part.file)));
 
@@ -171,7 +175,7 @@ fn by_overrides(all: &[&Setting]) -> Vec<Verdict> {
 }
 
 /// A container's script may change the variables that it inherits.
-fn by_scripts_of_containers(all: &[&Setting]) -> Vec<Verdict> {
+fn by_scripts_of_containers(all: &[&Setting]) -> Vec<SettingFate> {
     let of_server = || all.iter().filter(|setting| !setting.entry.is_for_others);
     let inherited = of_server().filter(|setting| setting.is_in_environment());
     let inherited = BTreeMap::from_iter(inherited.map(|setting| ((setting.part, setting.last()), setting)));
@@ -194,7 +198,7 @@ fn by_scripts_of_containers(all: &[&Setting]) -> Vec<Verdict> {
 }
 
 /// A condition of Helm or Jinja decides the settings within it, unless the server is within it too.
-fn by_templates(files: &[(String, String)], all: &[&Setting]) -> Vec<Verdict> {
+fn by_templates(files: &[(String, String)], all: &[&Setting]) -> Vec<SettingFate> {
     let mut conditions = BTreeMap::new();
     for (file, (_, text)) in files.iter().enumerate() {
         let mut open = Vec::new();

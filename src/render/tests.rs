@@ -7,7 +7,7 @@ mod spans;
 mod takings;
 
 use super::{json, text};
-use squall_core::check::script::Script;
+use squall_core::check::record_builder::RecordBuilder;
 use squall_core::ids::{Address, Index, NodeId, NodeSet, RequestId, Term};
 use squall_core::plan::plain::{at, ms, plain as plan};
 use squall_core::plan::{
@@ -24,16 +24,16 @@ use squall_judges::report::{
     RunVerdict, Window,
 };
 
-fn measured(s: &Script, voters: u32) -> Metrics {
+fn measured(s: &RecordBuilder, voters: u32) -> Metrics {
     s.play(Metrics::new(&plan(voters)))
 }
 
-fn report(s: &Script, voters: u32, end: Time) -> Report {
+fn report(s: &RecordBuilder, voters: u32, end: Time) -> Report {
     reported(s, &plan(voters), end)
 }
 
 /// The report on records of a run of this plan, with the evidence.
-fn reported(s: &Script, plan: &Plan, end: Time) -> Report {
+fn reported(s: &RecordBuilder, plan: &Plan, end: Time) -> Report {
     let judges = s.play(Judges::new(plan));
     let evidence = judges.first_violation().and_then(|at| s.play(LastRecords::up_to(at)).into_evidence());
     let file = Some("scenarios/leader-lost.ron".into());
@@ -44,8 +44,8 @@ fn reported(s: &Script, plan: &Plan, end: Time) -> Report {
 
 /// Three nodes: n1 is elected at 200 ms, isolated from 500 ms on; n2 and n3 split their votes, n3 is elected
 /// at 900 ms. A client's command is done before, one after.
-fn leader_lost() -> Script {
-    let mut s = Script::of(3);
+fn leader_lost() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(180).wakes(1).writes(1, 1, Some(1)).campaigns(1, 1);
     s.ms(181).flushes(1).sends(1, 2, 1).sends(1, 3, 1);
     for node in [2, 3] {
@@ -73,8 +73,8 @@ fn leader_lost() -> Script {
 }
 
 /// Three nodes, n1 leader of term 1 from 100 ms on.
-fn led() -> Script {
-    let mut s = Script::of(3);
+fn led() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(90).wakes(1).campaigns(1, 1).ms(100).wakes(1).sends(1, 2, 1).sends(1, 3, 1).leads(1, 1);
     s.ms(105).receives(2, 1).receives(3, 1);
     s
@@ -82,7 +82,7 @@ fn led() -> Script {
 
 #[test]
 fn faults_are_told_with_whom_they_hit() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     let world = Address::WORLD;
     let (action, source) = (ActionKind::Crash, FaultSource::Fault(1));
     let nodes = NodeSet::from_iter([NodeId(2)]);
@@ -112,7 +112,7 @@ fn faults_are_told_with_whom_they_hit() {
 }
 
 /// n1 and n2 lead the same term.
-fn two_leaders() -> Script {
+fn two_leaders() -> RecordBuilder {
     let mut s = led();
     for millis in 0..40 {
         s.ms(200 + millis).wakes(1).sends(1, 2, 1);
@@ -140,7 +140,7 @@ fn links_that_flap_are_one_row_and_what_lasts_no_time_has_no_end() {
         fault(Action::Flap { shape, down: gap(), up: gap() }),
         fault(Action::Rot(Target::Node(NodeId(2)))),
     ];
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     for (time, number) in (0..3).zip(0..) {
         let (source, action, nodes) = (FaultSource::Fault(0), ActionKind::Partition, NodeSet::EMPTY);
         s.ms(200 * time + 100);

@@ -79,7 +79,7 @@ fn the_median_counts_a_hunt_without_success_as_the_longest() {
             by: seeds.map(|_| squall_fuzzer::fuzz::Signature::Livelock),
         };
         let found = seeds.iter().map(found).collect();
-        squall::internal::gallery::Verdict { exhibit, shown: exhibit.show().expect("a scenario"), found }
+        squall::internal::gallery::BugResult { exhibit, shown: exhibit.show().expect("a scenario"), found }
     };
     for (seeds, median) in [
         (&[][..], None),

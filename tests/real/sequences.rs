@@ -24,14 +24,14 @@ fn capitalised(word: &str) -> String {
 }
 
 /// A step of a sequence, and the seconds that it takes.
-struct Step<'a> {
+struct TimedAction<'a> {
     verb: &'a str,
     /// Its node, or the length of a wait.
     number: u32,
     time: Range<u64>,
 }
 
-fn steps<'a>(system: &str, text: &'a str) -> Vec<Step<'a>> {
+fn steps<'a>(system: &str, text: &'a str) -> Vec<TimedAction<'a>> {
     let mut now = START;
     let read = |step: &'a str| {
         let mut words = step.split(' ');
@@ -43,24 +43,25 @@ fn steps<'a>(system: &str, text: &'a str) -> Vec<Step<'a>> {
             _ if step.ends_with(')') => seconds(system, verb),
             _ => 0,
         };
-        Step { verb, number, time: from..now }
+        TimedAction { verb, number, time: from..now }
     };
     text.split(", ").map(read).collect()
 }
 
 /// Spares are down until their `start`. Clients write through every voter.
-fn scenario(system: &str, voters: u32, steps: &[Step<'_>]) -> String {
+fn scenario(system: &str, voters: u32, steps: &[TimedAction<'_>]) -> String {
     let end = steps.last().expect("a step").time.end + 1;
     let nodes =
         steps.iter().filter(|step| step.verb != "wait").map(|step| step.number).fold(voters, u32::max);
     let lasting = |action: &str, node: u32, from: u64, ended_by: &str| {
-        let ends = |step: &&Step<'_>| (step.verb, step.number) == (ended_by, node) && step.time.start > from;
+        let ends =
+            |step: &&TimedAction<'_>| (step.verb, step.number) == (ended_by, node) && step.time.start > from;
         let until = steps.iter().find(ends).map_or(end, |step| step.time.start);
         format!(r#"(at: "{from}s", until: "{until}s", overlap: true, do: {action}(Node({node})))"#)
     };
 
     let mut faults = Vec::from_iter((voters + 1..=nodes).map(|spare| lasting("Crash", spare, 0, "start")));
-    for &Step { verb, number: node, time: Range { start: at, .. } } in steps {
+    for &TimedAction { verb, number: node, time: Range { start: at, .. } } in steps {
         faults.push(match verb {
             "wait" | "write" | "start" | "resume" => continue,
             "crash" => lasting("Crash", node, at, "start"),
@@ -85,7 +86,7 @@ fn scenario(system: &str, voters: u32, steps: &[Step<'_>]) -> String {
     )
 }
 
-fn succeeds(step: &Step<'_>, records: &[Record]) -> bool {
+fn succeeds(step: &TimedAction<'_>, records: &[Record]) -> bool {
     let mut during =
         records.iter().filter(|record| step.time.contains(&(record.time.nanos() / 1_000_000_000)));
     during.any(|record| match (step.verb, record.body) {

@@ -1,6 +1,6 @@
 //! Nodes without `handle` and `status`, whose one task receives messages and tells its role.
 
-use crate::toy::{PAIR, Script, panic_in, report, sleep_ms};
+use crate::toy::{PAIR, FirstNodeTask, panic_in, report, sleep_ms};
 use crate::unsupported::{LONG, assert_refused};
 use squall::tokio::{Bridge, Node, call, receive, send, set_status};
 use std::marker::PhantomData;
@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 /// A node that runs a script.
 struct Owner<S>(PhantomData<S>);
 
-impl<S: Script> Node for Owner<S> {
+impl<S: FirstNodeTask> Node for Owner<S> {
     type Message = u64;
 
     async fn start(_: u64, _: Vec<u64>) -> Self {
@@ -23,7 +23,7 @@ impl<S: Script> Node for Owner<S> {
 macro_rules! owner {
     ($($statements:tt)*) => {{
         struct Statements;
-        impl Script for Statements {
+        impl FirstNodeTask for Statements {
             async fn run() {
                 $($statements)*
             }

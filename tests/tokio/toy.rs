@@ -10,14 +10,14 @@ use std::marker::PhantomData;
 use std::time::Duration;
 
 /// What node 1 does from its start on.
-pub trait Script: 'static {
+pub trait FirstNodeTask: 'static {
     async fn run();
 }
 
 /// A follower that runs a script if it is node 1. It answers a number with the next one, except for 0.
 pub struct Toy<S>(PhantomData<S>);
 
-impl<S: Script> Node for Toy<S> {
+impl<S: FirstNodeTask> Node for Toy<S> {
     type Message = u64;
 
     async fn start(id: u64, _: Vec<u64>) -> Self {
@@ -42,7 +42,7 @@ impl<S: Script> Node for Toy<S> {
 macro_rules! toy {
     ($($statements:tt)*) => {{
         struct Statements;
-        impl crate::toy::Script for Statements {
+        impl crate::toy::FirstNodeTask for Statements {
             async fn run() {
                 $($statements)*
             }

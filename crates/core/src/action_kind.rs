@@ -7,7 +7,7 @@ use serde::Serialize;
 
 /// How a fault acts over time.
 #[derive(Clone, Copy)]
-enum Course {
+enum Persistence {
     /// It acts until it ends.
     Lasting,
     /// Its nodes are down until it ends.
@@ -76,17 +76,17 @@ enum Occasion {
 impl ActionKind {
     /// Whether its nodes are down until it ends.
     pub const fn takes_down(self) -> bool {
-        matches!(self.course(), Course::Down)
+        matches!(self.persistence(), Persistence::Down)
     }
 
     /// Whether it does everything when it begins, so that its length does not matter.
     pub const fn is_done_at_once(self) -> bool {
-        matches!(self.course(), Course::Instant | Course::Change)
+        matches!(self.persistence(), Persistence::Instant | Persistence::Change)
     }
 
     /// Whether it asks for a membership change.
     pub const fn changes_members(self) -> bool {
-        matches!(self.course(), Course::Change)
+        matches!(self.persistence(), Persistence::Change)
     }
 
     /// Whether its nodes may have lost or damaged data after it has ended.
@@ -120,13 +120,13 @@ impl ActionKind {
     }
 }
 
-/// The table of kinds of faults: number in the digest, name in records, noun for one such fault, its course,
-/// the part that it hinders, the data that it leaves, and its occasion.
+/// The table of kinds of faults: number in the digest, name in records, noun for one such fault, how long it
+/// acts, the part that it hinders, the data that it leaves, and its occasion.
 macro_rules! kinds {
     ($(
         $(#[$about:meta])*
         $kind:ident = $number:literal, $name:literal, $noun:literal,
-        $course:ident, $hinders:ident, $leaves:ident, $occasion:ident;
+        $persistence:ident, $hinders:ident, $leaves:ident, $occasion:ident;
     )*) => {
         /// The kinds of faults. Flapping links count as partitions.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -173,9 +173,9 @@ macro_rules! kinds {
                 }
             }
 
-            const fn course(self) -> Course {
+            const fn persistence(self) -> Persistence {
                 match self {
-                    $(Self::$kind => Course::$course,)*
+                    $(Self::$kind => Persistence::$persistence,)*
                 }
             }
         }

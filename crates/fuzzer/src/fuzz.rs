@@ -6,7 +6,7 @@
 //! - A [`Signature`] names the check that a run has failed, and [`Failures`] finds the [`Cause`]s of many.
 //! - [`Shrink`] finds the smallest plan that fails in the same way.
 
-pub use crate::cause::baseline::{BASELINE_MARK, Baseline, Extent, Revisited, Standing};
+pub use crate::cause::baseline::{BASELINE_MARK, Extent, KnownStatus, ProfileBaseline, Revisited};
 pub use crate::cause::failures::{Cause, FailedRun, FailedRuns, Failures};
 pub use crate::cause::grouping::Clue;
 pub use crate::cause::needs::cost;

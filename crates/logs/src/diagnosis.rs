@@ -1,7 +1,7 @@
 //! The result. All text in it is [printable](crate::printable).
 
 use crate::cause::{Cause, Certainty};
-use crate::state::{Standing, StatePeriod};
+use crate::state::{StateAtEnd, StatePeriod};
 use crate::time::{Span, Time};
 use serde::Serialize;
 use std::fmt;
@@ -127,7 +127,7 @@ pub struct Cluster {
     /// The name of the program if it is not the system's own, such as OpenBao, k3s or PD.
     pub program: Option<String>,
     /// How things stand when the logs end.
-    pub standing: Standing,
+    pub standing: StateAtEnd,
     /// Whether the cluster was restored or made again later. Another entry then has its present state.
     pub is_superseded: bool,
     /// What to do with the members, in order, so that all voters work.

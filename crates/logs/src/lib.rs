@@ -31,6 +31,6 @@ pub use diagnosis::{
     Finding, Level, Member, Metrics, Origin, Outage, Reign, System,
 };
 pub use read::{Logs, Unreadable};
-pub use state::{Standing, State, StatePeriod};
+pub use state::{State, StateAtEnd, StatePeriod};
 pub use text::printable;
 pub use time::{Span, Time};

@@ -83,7 +83,7 @@ pub struct StatePeriod {
 /// How things stand when the logs of a cluster end.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
-pub struct Standing {
+pub struct StateAtEnd {
     /// Whether clients can write; `None` if the logs don't show it.
     pub can_write: Option<bool>,
     /// Whether the logs show a leader and all members serving, and nothing is wrong in all of them.

@@ -22,12 +22,12 @@ pub fn remember_answers() {
 }
 
 /// A question without the number of its instance, and the answer.
-pub(crate) type Step = (String, String);
+pub(crate) type Exchange = (String, String);
 
 /// The steps of a node since its boot.
 #[derive(Default)]
 struct Life {
-    steps: Vec<Step>,
+    steps: Vec<Exchange>,
     bytes: usize,
 }
 
@@ -66,7 +66,7 @@ impl Memory {
 impl Recall {
     /// The answer to the next question. If none is known, the error has the steps that were answered from
     /// memory, which the child has to catch up on.
-    pub(crate) fn answer(&mut self, question: &str) -> Result<String, Vec<Step>> {
+    pub(crate) fn answer(&mut self, question: &str) -> Result<String, Vec<Exchange>> {
         let Some(so_far) = self.alike.first().cloned() else { return Err(Vec::new()) };
         let place = self.recalled;
         self.alike.retain(|life| life.steps.get(place).is_some_and(|(asked, _)| asked == question));
@@ -79,7 +79,7 @@ impl Recall {
     /// Adds a step that the child has made.
     pub(crate) fn add(&mut self, question: &str, answer: &str) {
         if IS_ON.load(Relaxed) && self.made.bytes < MOST_BYTES_OF_LIFE {
-            self.made.bytes += size_of::<Step>() + question.len() + answer.len();
+            self.made.bytes += size_of::<Exchange>() + question.len() + answer.len();
             self.made.steps.push((question.into(), answer.into()));
         }
     }

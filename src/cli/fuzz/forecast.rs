@@ -1,7 +1,7 @@
 //! Announces a long wait on standard error, also in a pipe, where no progress shows.
 
 use crate::system::stopwatch::Stopwatch;
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::ClusterUnderTest;
 use squall_fuzzer::runner::Progress;
 use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -64,8 +64,8 @@ impl Pace {
 }
 
 /// The ways to a quicker answer that the user has not yet taken.
-pub(super) fn how_to_shorten(testbed: &Testbed) -> String {
-    let rows = if testbed.only.is_empty() { "`--only MODES` or " } else { "" };
+pub(super) fn how_to_shorten(under_test: &ClusterUnderTest) -> String {
+    let rows = if under_test.only.is_empty() { "`--only MODES` or " } else { "" };
     format!("shorten it with {rows}`--for TIME`, or with a lighter load")
 }
 

@@ -4,7 +4,7 @@ use super::table::TableOptions;
 use crate::cli::{Failure, Output};
 use crate::fuzz::campaign::Campaign;
 use crate::system::files::{self, write_file};
-use squall_fuzzer::fuzz::Baseline;
+use squall_fuzzer::fuzz::ProfileBaseline;
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::{RunVerdict, shell_word};
 
@@ -18,7 +18,7 @@ impl TableOptions {
     pub(in crate::cli) fn known_findings(
         &self,
         output: &Output,
-    ) -> Result<Option<(String, Baseline)>, Failure> {
+    ) -> Result<Option<(String, ProfileBaseline)>, Failure> {
         self.refuse_to_replace_table()?;
         self.register_outputs(None, output)?;
         let Some(path) = &self.baseline else { return Ok(None) };
@@ -36,8 +36,8 @@ impl TableOptions {
 
         let text = output.files.text(path, files::LONGEST_REPORT, "baseline");
         let text = text.map_err(|error| refusal(error.to_string()))?;
-        let baseline =
-            Baseline::parse(&text).map_err(|why| refusal(format!("{name} can't be the baseline: {why}")))?;
+        let baseline = ProfileBaseline::parse(&text)
+            .map_err(|why| refusal(format!("{name} can't be the baseline: {why}")))?;
         Ok(Some((name, baseline)))
     }
 
@@ -64,7 +64,7 @@ impl TableOptions {
             return None;
         }
 
-        let baseline = Baseline::of(&campaign.extent, &campaign.failures, &campaign.causes);
+        let baseline = ProfileBaseline::of(&campaign.extent, &campaign.failures, &campaign.causes);
         let written = write_file(path, &baseline.text());
         if written.is_ok() {
             output.diagnose(&format_args!("written: {name}"));

@@ -8,13 +8,13 @@ use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::Header;
-use crate::fuzz::failure_modes::{Baseline, TableReport, follow_up};
+use crate::fuzz::failure_modes::{TableBaseline, TableReport, follow_up};
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use crate::system::files::{self};
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Revision, Testbed, not_tested, usual_runs};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Revision, not_tested, usual_runs};
 use squall_judges::report::{RunVerdict, arguments_for, note_edited};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory, with_datagrams};
@@ -33,17 +33,23 @@ pub(super) fn is_named(name: &str, output: &Output) -> bool {
 
 /// Runs a file that names no transport without TCP, if its baseline has none. An upgrade is then no
 /// regression.
-fn keep_datagrams(testbed: &mut Testbed, baseline: Option<&Baseline>, file: &str, output: &Output) {
-    if !baseline.is_some_and(Baseline::lacks_tcp) {
+fn keep_datagrams(
+    under_test: &mut ClusterUnderTest,
+    baseline: Option<&TableBaseline>,
+    file: &str,
+    output: &Output,
+) {
+    if !baseline.is_some_and(TableBaseline::lacks_tcp) {
         return;
     }
-    let implementation = testbed.plan.cluster.implementation;
-    let Some(variant) = with_datagrams(&testbed.text).and_then(|text| testbed.variant(&text, implementation))
+    let implementation = under_test.plan.cluster.implementation;
+    let Some(variant) =
+        with_datagrams(&under_test.text).and_then(|text| under_test.variant(&text, implementation))
     else {
         return;
     };
 
-    *testbed = variant;
+    *under_test = variant;
     note_edited(file.into(), arguments_for(file) + " --set network.transport=Datagrams");
     output.diagnose(
         &"note: the baseline has no TCP, so these runs have none. To test TCP, save the baseline again",
@@ -59,15 +65,15 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         Scenario::read(Path::new(file), arguments.whose.implementation, output).map_err(refuse)?;
     scenario.plan.events = arguments.events;
     let text = text_of(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
-    let mut testbed = Testbed::new(&scenario.plan, &text, arguments.recover_within);
-    testbed.only.clone_from(&arguments.only);
-    testbed.may_lack_rows = arguments.is_shard();
-    refuse_untestable(&testbed, file).map_err(refuse)?;
-    let seeds = arguments.chosen_seeds(testbed.seeds_for_all())?;
+    let mut under_test = ClusterUnderTest::new(&scenario.plan, &text, arguments.recover_within);
+    under_test.only.clone_from(&arguments.only);
+    under_test.may_lack_rows = arguments.is_shard();
+    refuse_untestable(&under_test, file).map_err(refuse)?;
+    let seeds = arguments.chosen_seeds(under_test.seeds_for_all())?;
 
-    let baseline = arguments.gate.baseline(&testbed, file, output).map_err(refuse)?;
-    keep_datagrams(&mut testbed, baseline.as_ref(), file, output);
-    let text = testbed.text.as_str();
+    let baseline = arguments.gate.baseline(&under_test, file, output).map_err(refuse)?;
+    keep_datagrams(&mut under_test, baseline.as_ref(), file, output);
+    let text = under_test.text.as_str();
 
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
     let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
@@ -90,17 +96,17 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     files::report_when_interrupted();
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet)
         .with_time_limit(arguments.time.map(Duration::nanos));
-    let mut runs = TableRuns::new(&testbed, results, &runner, arguments, output);
+    let mut runs = TableRuns::new(&under_test, results, &runner, arguments, output);
     let (mut table, pace) = runs.run(&seeds)?;
     let (lacks_time, has_enough_failures) = (runs.lacks_time(), runs.has_enough_failures());
-    follow_up(&mut table, &testbed, &runner);
+    follow_up(&mut table, &under_test, &runner);
     let has_seeds_left = arguments.is_shard() && (table.runs.len() as u64) < seeds.count();
 
-    if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&testbed)) {
-        let note = pace.note("the comparison", usual_runs(&testbed), &how_to_shorten(&testbed));
+    if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&under_test)) {
+        let note = pace.note("the comparison", usual_runs(&under_test), &how_to_shorten(&under_test));
         note.iter().for_each(|note| output.diagnose(note));
     }
-    let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
+    let mut answer = TableReport::new(&under_test, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
     answer.text_without_set = (*written != *text).then(|| written.to_string());
 
@@ -160,19 +166,19 @@ pub(super) fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure>
     Ok(())
 }
 
-/// Fails if the testbed's runs are too large, or if it can't have a row that is asked for.
-pub(super) fn refuse_untestable(testbed: &Testbed, file: &str) -> Result<(), Failure> {
-    if runs_in_memory(&testbed.plan) == 0 {
+/// Fails if the cluster's runs are too large, or if it can't have a row that is asked for.
+pub(super) fn refuse_untestable(under_test: &ClusterUnderTest, file: &str) -> Result<(), Failure> {
+    if runs_in_memory(&under_test.plan) == 0 {
         return Err(Failure::bad_input(format!(
             "{file} can't be fuzzed: its runs would exceed the limit on memory\n\
              note: they last {}, to outlast your timers and the limits in `expect`\n\
              help: shorten these, or ask for fewer operations or smaller values",
-            testbed.plan.duration
+            under_test.plan.duration
         )));
     }
 
-    let Some(row) = testbed.only.iter().find(|row| !testbed.can_test(**row)) else { return Ok(()) };
-    let lacking = not_tested(testbed, &[]).into_iter().find(|one| one.name == row.name());
+    let Some(row) = under_test.only.iter().find(|row| !under_test.can_test(**row)) else { return Ok(()) };
+    let lacking = not_tested(under_test, &[]).into_iter().find(|one| one.name == row.name());
     let (needs, help) = match lacking {
         Some(lacking) => {
             (lacking.needs, "give the scenario what it needs, or leave the failure mode out of --only")

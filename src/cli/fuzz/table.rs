@@ -7,13 +7,13 @@ use crate::cli::output::{AN_ERROR, Printout};
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
-use crate::fuzz::failure_modes::{Baseline, SavedTable, TableReport};
+use crate::fuzz::failure_modes::{SavedTable, TableBaseline, TableReport};
 use crate::render::json_document::JsonDocument;
 use crate::render::markdown;
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::{self, write_file};
-use squall_fuzzer::failure_modes::{RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{RunVerdict, arguments_for, option_for, program_for, shell_word};
@@ -115,18 +115,18 @@ impl TableOptions {
         self.trials.map_or(Ok(()), |_| Err(needs_scenario("--trials", profile)))
     }
 
-    /// Reads the baseline for the testbed in this file, if one is named.
+    /// Reads the baseline for the cluster in this file, if one is named.
     pub(in crate::cli) fn baseline(
         &self,
-        testbed: &Testbed,
+        under_test: &ClusterUnderTest,
         file: &str,
         output: &Output,
-    ) -> Result<Option<Baseline>, Failure> {
-        self.refuse_to_replace_other_baseline(testbed)?;
+    ) -> Result<Option<TableBaseline>, Failure> {
+        self.refuse_to_replace_other_baseline(under_test)?;
         let Some(path) = &self.baseline else { return Ok(None) };
         let name = path.display().to_string();
 
-        let command = command(testbed, file);
+        let command = command(under_test, file);
 
         // The command must not replace a file that is something else.
         let refusal = |message: String, target: &str| {
@@ -145,22 +145,22 @@ impl TableOptions {
             .map_err(|error| unread(error.to_string()))?;
         let table = SavedTable::parse(&text).map_err(|why| unfit(why, &name))?;
         let table = table.ok_or_else(|| unfit("it is no table of failure modes".into(), "NEW.json"))?;
-        let target = if table.is_for(testbed) { &name } else { "NEW.json" };
-        Baseline::new(name.clone(), command.clone(), table, testbed)
+        let target = if table.is_for(under_test) { &name } else { "NEW.json" };
+        TableBaseline::new(name.clone(), command.clone(), table, under_test)
             .map(Some)
             .map_err(|why| unfit(why, target))
     }
 
-    fn refuse_to_replace_other_baseline(&self, testbed: &Testbed) -> Result<(), Failure> {
+    fn refuse_to_replace_other_baseline(&self, under_test: &ClusterUnderTest) -> Result<(), Failure> {
         // A baseline that is updated in place is replaced only if it passes the comparison.
         let replaced = self.save_baseline.as_ref().filter(|_| self.save_baseline != self.baseline);
         let Some(path) = replaced.filter(|path| path.is_file()) else { return Ok(()) };
         let text = read_text(path, files::LONGEST_REPORT, "baseline").unwrap_or_default();
-        if squall_fuzzer::fuzz::Baseline::is_meant_by(&text) {
+        if squall_fuzzer::fuzz::ProfileBaseline::is_meant_by(&text) {
             return Err(would_replace(path, "a profile"));
         }
         match SavedTable::parse(&text) {
-            Ok(Some(earlier)) if !earlier.is_for(testbed) => {
+            Ok(Some(earlier)) if !earlier.is_for(under_test) => {
                 Err(would_replace(path, "another scenario or implementation"))
             }
             _ => Ok(()),
@@ -168,13 +168,13 @@ impl TableOptions {
     }
 }
 
-/// The command that makes the runs of the testbed in this file.
-fn command(testbed: &Testbed, file: &str) -> String {
-    let implementation = testbed.plan.cluster.implementation;
+/// The command that makes the runs of the cluster in this file.
+fn command(under_test: &ClusterUnderTest, file: &str) -> String {
+    let implementation = under_test.plan.cluster.implementation;
     let mut command =
         format!("{} fuzz {}{}", program_for(implementation), arguments_for(file), option_for(implementation));
-    command.extend(testbed.recover_within.map(|time| format!(" --recover-within {time}")));
-    command.extend(testbed.plan.events.map(|events| format!(" --events {events}")));
+    command.extend(under_test.recover_within.map(|time| format!(" --recover-within {time}")));
+    command.extend(under_test.plan.events.map(|events| format!(" --events {events}")));
     command
 }
 

@@ -11,7 +11,8 @@ use crate::system::files;
 use crate::system::stopwatch::Stopwatch;
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{
-    Excuses, NumberedRun, RowId, RunRequest, SeedRun, Table, Testbed, Workers, shows_weakness, usual_runs,
+    ClusterUnderTest, Excuses, NumberedRun, RowId, RunRequest, SeedRun, Table, Workers, shows_weakness,
+    usual_runs,
 };
 use squall_fuzzer::runner::{FileError, Progress};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -24,7 +25,7 @@ const LOOKS_AT_ROW: usize = 20;
 
 /// The workers of the table, and what they have seen.
 pub(super) struct TableRuns<'a> {
-    testbed: &'a Testbed,
+    under_test: &'a ClusterUnderTest,
     arguments: &'a Arguments,
     output: &'a Output,
     runner: &'a Runner,
@@ -54,7 +55,7 @@ struct Watched<'a, 'b> {
 
 impl<'a> TableRuns<'a> {
     pub(super) fn new(
-        testbed: &'a Testbed,
+        under_test: &'a ClusterUnderTest,
         results: Option<ResultsFile>,
         runner: &'a Runner,
         arguments: &'a Arguments,
@@ -62,7 +63,7 @@ impl<'a> TableRuns<'a> {
     ) -> Self {
         let watch = Stopwatch::start();
         Self {
-            testbed,
+            under_test,
             arguments,
             output,
             runner,
@@ -82,7 +83,7 @@ impl<'a> TableRuns<'a> {
     /// Runs the seeds that it lacks, until a limit is reached. Unless the user has chosen seeds or a time,
     /// the table chooses its own, from the first of these on.
     pub(super) fn run(&mut self, seeds: &Seeds) -> Result<(Table, Pace), Failure> {
-        let (testbed, arguments) = (self.testbed, self.arguments);
+        let (under_test, arguments) = (self.under_test, self.arguments);
         let mut table = self.earlier_runs()?;
         let (first, done) = (seeds.range.start, table.runs.len() as u64);
         let left = seeds.count() - done;
@@ -90,18 +91,18 @@ impl<'a> TableRuns<'a> {
         let planned = (arguments.has_end() && !is_adaptive).then_some(left);
         let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
 
-        let tests = RowId::all().flat_map(|row| testbed.tests_of(row)).count();
+        let tests = RowId::all().flat_map(|row| under_test.tests_of(row)).count();
         self.first_round = (tests as u64).min(seeds.count()) as usize;
 
         let mut work = |made: &AtomicU64| {
             let mut workers = Watched { runs: self, progress: progress.as_ref(), made };
             if is_adaptive {
-                table.fill(testbed, &|table| table.next_runs(testbed, first), &mut workers);
+                table.fill(under_test, &|table| table.next_runs(under_test, first), &mut workers);
             } else if arguments.is_shard() {
                 let nth = |number| RunRequest::full(seeds.nth(done + number));
-                table.run_numbered(testbed, left, &nth, &mut workers);
+                table.run_numbered(under_test, left, &nth, &mut workers);
             } else {
-                table.run_seeds(testbed, seeds.range.clone(), &mut workers);
+                table.run_seeds(under_test, seeds.range.clone(), &mut workers);
             }
         };
 
@@ -110,8 +111,8 @@ impl<'a> TableRuns<'a> {
         match progress.as_ref().filter(|_| arguments.time.is_none()) {
             Some(progress) => {
                 pace = Pace::of_table(
-                    planned.unwrap_or(usual_runs(testbed)),
-                    &how_to_shorten(testbed),
+                    planned.unwrap_or(usual_runs(under_test)),
+                    &how_to_shorten(under_test),
                     progress,
                     work,
                 )
@@ -165,7 +166,7 @@ impl<'a> TableRuns<'a> {
 
         let is_weak = shows_weakness(observation);
         self.runs +=
-            usize::from(observation.row != RowId::AsWritten && self.testbed.is_asked(observation.row));
+            usize::from(observation.row != RowId::AsWritten && self.under_test.is_asked(observation.row));
         self.failed += u64::from(is_weak);
         self.needs_plan |= is_weak && !self.excuses.accept_run(observation);
         self.since_last_run = Stopwatch::start();
@@ -185,7 +186,7 @@ impl<'a> TableRuns<'a> {
             return;
         }
 
-        let rows = table.rows(self.testbed, &self.excuses);
+        let rows = table.rows(self.under_test, &self.excuses);
         let fails = rows.iter().any(|row| row.id == id && row.fails_the_table());
         self.looks.push((id, fails));
         if fails {
@@ -219,7 +220,7 @@ impl Workers for Watched<'_, '_> {
             run
         };
 
-        runs.runner.for_runs_like(&runs.testbed.plan).in_order(count, counted_run, |_, run| {
+        runs.runner.for_runs_like(&runs.under_test.plan).in_order(count, counted_run, |_, run| {
             let failed = shows_weakness(&run.observation).then_some((run.observation.row, run.seed));
             runs.note(&run);
             table.add(run);

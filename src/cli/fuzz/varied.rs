@@ -17,7 +17,7 @@ use crate::system::files;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::ClusterUnderTest;
 use std::path::Path;
 
 /// The options that make sense only for one table.
@@ -31,9 +31,9 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let file = Path::new(&arguments.profile);
     let scenarios = arguments.vary.scenarios(file, arguments.whose.implementation, MOST_TABLES, output)?;
     refuse_unfit_options(arguments)?;
-    let testbeds = testbeds(&scenarios, arguments)?;
+    let clusters = clusters(&scenarios, arguments)?;
 
-    let seeds = testbeds.iter().map(|testbed| arguments.chosen_seeds(testbed.seeds_for_all()));
+    let seeds = clusters.iter().map(|under_test| arguments.chosen_seeds(under_test.seeds_for_all()));
     let seeds: Vec<Seeds> = seeds.collect::<Result<_, _>>()?;
 
     let folder = arguments.out.join(scenarios[0].0.report_name());
@@ -45,12 +45,13 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
     files::report_when_interrupted();
     let (mut variants, mut troubles) = (Variants::default(), Vec::new());
-    for (number, (((scenario, _), testbed), seeds)) in (1..).zip(scenarios.iter().zip(&testbeds).zip(&seeds))
+    for (number, (((scenario, _), under_test), seeds)) in
+        (1..).zip(scenarios.iter().zip(&clusters).zip(&seeds))
     {
         if !arguments.quiet {
-            output.diagnose(&format!("table {number} of {}: {}", testbeds.len(), scenario.values()));
+            output.diagnose(&format!("table {number} of {}: {}", clusters.len(), scenario.values()));
         }
-        let mut table = table(testbed, seeds, arguments, output)?;
+        let mut table = table(under_test, seeds, arguments, output)?;
         troubles.extend(table.write_rows(&folder.join(format!("value-{number}")), &output.files).err());
         variants.add(&scenario.varied, table);
         if files::was_interrupted() {
@@ -80,32 +81,36 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 }
 
 /// The clusters, all with the same faults. With their own, short timers would get shorter ones.
-fn testbeds(scenarios: &[(Scenario, String)], arguments: &Arguments) -> Result<Vec<Testbed>, Failure> {
+fn clusters(
+    scenarios: &[(Scenario, String)],
+    arguments: &Arguments,
+) -> Result<Vec<ClusterUnderTest>, Failure> {
     let mut own = Vec::new();
     for (scenario, text) in scenarios {
         let plan = Plan { events: arguments.events, ..scenario.plan.clone() };
-        let mut testbed = Testbed::new(&plan, text, arguments.recover_within);
-        testbed.only.clone_from(&arguments.only);
-        refuse_untestable(&testbed, &scenario.name())?;
-        own.push(testbed);
+        let mut under_test = ClusterUnderTest::new(&plan, text, arguments.recover_within);
+        under_test.only.clone_from(&arguments.only);
+        refuse_untestable(&under_test, &scenario.name())?;
+        own.push(under_test);
     }
-    let covering =
-        |testbed: &Testbed| own.iter().fold(testbed.clone(), |one, other| one.with_faults_covering(other));
+    let covering = |under_test: &ClusterUnderTest| {
+        own.iter().fold(under_test.clone(), |one, other| one.with_faults_covering(other))
+    };
     Ok(own.iter().map(covering).collect())
 }
 
 fn table<'a>(
-    testbed: &'a Testbed,
+    under_test: &'a ClusterUnderTest,
     seeds: &Seeds,
     arguments: &Arguments,
     output: &Output,
 ) -> Result<TableReport<'a>, Failure> {
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
-    let mut runs = TableRuns::new(testbed, None, &runner, arguments, output);
+    let mut runs = TableRuns::new(under_test, None, &runner, arguments, output);
     let (mut table, _) = runs.run(seeds)?;
-    follow_up(&mut table, testbed, &runner);
+    follow_up(&mut table, under_test, &runner);
 
-    let mut answer = TableReport::new(testbed, table, &arguments.gate.accept, None, &runner);
+    let mut answer = TableReport::new(under_test, table, &arguments.gate.accept, None, &runner);
     answer.incomplete = files::was_interrupted().then_some("interrupted");
     Ok(answer)
 }

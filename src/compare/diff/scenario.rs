@@ -108,7 +108,7 @@ pub(super) struct Counted {
 }
 
 /// The rule or expectation, none for the whole run, and the verdict on it.
-type Verdict = (Option<String>, String);
+type NamedVerdict = (Option<String>, String);
 
 /// A seed, its old run and its new one.
 type Pair<'a> = (u64, &'a StoredRun, &'a StoredRun);
@@ -126,7 +126,7 @@ impl OfScenario {
         let changes = Metric::all().filter_map(|metric| change(metric, &sides, tolerated, together));
 
         let whole = |run: &StoredRun| vec![(None, run.trial.verdict.to_string())];
-        let judged = |run: &StoredRun| -> Vec<Verdict> {
+        let judged = |run: &StoredRun| -> Vec<NamedVerdict> {
             run.judged.iter().map(|(name, verdict)| (Some(name.clone()), verdict.clone())).collect()
         };
         let batches = first_old.batch.as_deref().zip(first_new.batch.as_deref());
@@ -226,7 +226,7 @@ pub(super) fn parameters(old: &BTreeMap<String, String>, new: &BTreeMap<String, 
 }
 
 /// The changed verdicts among those that `of` returns for a run, regressions first.
-fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&StoredRun) -> Vec<Verdict>) -> Vec<Turn> {
+fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&StoredRun) -> Vec<NamedVerdict>) -> Vec<Turn> {
     // Where luck decides an expectation, some seeds turn either way. A broken rule counts in any case.
     let has_new_pass = pairs
         .iter()

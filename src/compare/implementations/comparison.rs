@@ -37,12 +37,12 @@ pub(crate) struct Comparison {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) not_reached: Vec<String>,
     /// Each further implementation against the first one, in each scenario.
-    pub(super) against_first: Vec<Verdict>,
+    pub(super) against_first: Vec<AgainstFirst>,
 }
 
 /// An implementation against the first one in one scenario, by all metrics.
 #[derive(Debug, Serialize)]
-pub(super) struct Verdict {
+pub(super) struct AgainstFirst {
     pub(super) file: String,
     pub(super) implementation: &'static str,
     #[serde(flatten)]
@@ -89,14 +89,14 @@ pub(super) enum Cell {
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct OfRuns {
     /// The verdicts, most serious first.
-    pub(super) verdicts: Vec<Came>,
+    pub(super) verdicts: Vec<VerdictCount>,
     /// The figures that any run has.
     pub(super) figures: Vec<OfFigure>,
 }
 
 /// The runs with the same verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Came {
+pub(super) struct VerdictCount {
     /// The verdict.
     pub(super) verdict: RunVerdict,
     /// Number of runs.
@@ -178,9 +178,9 @@ impl OfRuns {
         first_seed: u64,
         replay: &dyn Fn(u64) -> Option<String>,
     ) -> Self {
-        let mut verdicts: BTreeMap<RunVerdict, Came> = BTreeMap::new();
+        let mut verdicts: BTreeMap<RunVerdict, VerdictCount> = BTreeMap::new();
         for (run, seed) in runs.0.iter().zip(first_seed..=u64::MAX) {
-            let came = verdicts.entry(run.verdict).or_insert_with(|| Came {
+            let came = verdicts.entry(run.verdict).or_insert_with(|| VerdictCount {
                 verdict: run.verdict,
                 runs: 0,
                 seeds: Vec::new(),

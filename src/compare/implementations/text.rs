@@ -1,6 +1,8 @@
 //! A comparison as text, Markdown and HTML.
 
-use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario, Verdict};
+use super::comparison::{
+    Against, AgainstFirst, Cell, Comparison, FIGURES, OfFigure, OfScenario, VerdictCount,
+};
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, LEADER_AVAILABILITY, LONGEST_OUTAGE, MESSAGES,
     THROUGHPUT, UNFINISHED_FAILOVERS,
@@ -120,7 +122,7 @@ impl Page<'_> {
         self.grid(grid);
     }
 
-    fn one_scenario(&mut self, all: &Comparison, of: &OfScenario, verdicts: &[&Verdict]) {
+    fn one_scenario(&mut self, all: &Comparison, of: &OfScenario, verdicts: &[&AgainstFirst]) {
         let seeds = if of.seeds == 1 {
             format!("seed {}", of.first_seed)
         } else {
@@ -311,7 +313,7 @@ fn verdict(cell: &Cell, seeds: u64) -> (String, Style) {
 }
 
 /// The number of runs with each verdict, one on each line.
-fn shares(verdicts: &[Came], seeds: u64) -> String {
+fn shares(verdicts: &[VerdictCount], seeds: u64) -> String {
     if let [only] = verdicts {
         return only.verdict.to_string();
     }
@@ -358,7 +360,8 @@ mod tests {
 
     #[test]
     fn verdicts_have_their_number_of_runs() {
-        let came = |verdict, runs| Came { verdict, runs, seeds: Vec::new(), reason: None, replay: None };
+        let came =
+            |verdict, runs| VerdictCount { verdict, runs, seeds: Vec::new(), reason: None, replay: None };
         let (violated, pass) = (came(RunVerdict::Safety, 5), came(RunVerdict::Pass, 1_005));
         assert_eq!(shares(std::slice::from_ref(&violated), 5), "safety violated");
         assert_eq!(shares(&[violated, pass], 1_010), "5 of 1,010 safety violated,\n1,005 pass");

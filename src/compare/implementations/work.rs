@@ -1,6 +1,6 @@
 //! Makes the runs of a comparison.
 
-use super::comparison::{Cell, Comparison, OfRuns, OfScenario, Verdict};
+use super::comparison::{AgainstFirst, Cell, Comparison, OfRuns, OfScenario};
 use crate::experiment::ranking::{Combination, Setup, Sweep, rank_pair};
 use crate::experiment::{self, Runner, Trial, Trials, Yardstick, tested};
 use crate::render::batch::sweep::opening;
@@ -103,7 +103,7 @@ impl<'a> Work<'a> {
     }
 
     /// Compares each further implementation with the first. `trials` has the runs of each pairing.
-    fn verdicts(&self, trials: &[Trials]) -> Vec<Verdict> {
+    fn verdicts(&self, trials: &[Trials]) -> Vec<AgainstFirst> {
         let mut verdicts = Vec::new();
         for (place, Pairing { file, plan, .. }) in self.pairings.iter().enumerate() {
             let first = place - place % self.implementations.len();
@@ -113,7 +113,7 @@ impl<'a> Work<'a> {
                 let sides = [&trials[first], &trials[place]];
                 let [old, new] = sides.map(|side| Combination::of_runs(side, &sides, Setup::default()));
                 let ranking = rank_pair(&old, &new);
-                verdicts.push(Verdict { file: (*file).into(), implementation, comparison, ranking });
+                verdicts.push(AgainstFirst { file: (*file).into(), implementation, comparison, ranking });
             }
         }
         verdicts

@@ -1,6 +1,6 @@
 //! The scene of a failure, and the nodes of a stuck cluster, as text.
 
-use crate::explain::scene::{Scene, Step, Stuck};
+use crate::explain::scene::{NodeEvent, Scene, Stuck};
 use crate::render::page::{BAD, FAINT, ODD, Page};
 use anstyle::Style;
 use squall_core::ids::NodeSet;
@@ -89,7 +89,7 @@ impl Page<'_> {
     }
 }
 
-fn step_text(step: &Step) -> String {
+fn step_text(step: &NodeEvent) -> String {
     let times = count(step.times);
     match step.times {
         1 => step.what.clone(),

@@ -25,7 +25,7 @@ mod stuck;
 mod tests;
 mod waits;
 
-pub(crate) use steps::Step;
+pub(crate) use steps::NodeEvent;
 pub(crate) use stuck::Stuck;
 pub use waits::{are_waits_wanted, report_waits};
 
@@ -54,7 +54,7 @@ pub(crate) struct Scene {
     #[serde(rename = "at_ns")]
     pub(crate) time: Time,
     pub(crate) nodes: Vec<Portrait>,
-    pub(crate) steps: Vec<Step>,
+    pub(crate) steps: Vec<NodeEvent>,
 }
 
 /// The scene of a run's first failure, and its nodes at the end if it is stuck.

@@ -72,7 +72,7 @@ pub(super) struct Selection {
 
 /// An event at a node and its effects, and how often the like happened.
 #[derive(Serialize)]
-pub(crate) struct Step {
+pub(crate) struct NodeEvent {
     pub(crate) record: RecordId,
     #[serde(rename = "at_ns")]
     pub(crate) time: Time,
@@ -106,7 +106,7 @@ enum Shape {
 
 impl Selection {
     /// Repeats the run, and returns the steps in order.
-    pub(super) fn steps(&self, plan: &Plan) -> Vec<Step> {
+    pub(super) fn steps(&self, plan: &Plan) -> Vec<NodeEvent> {
         let mut reader = Reader {
             selection: self,
             has_harness: harness::is_used_by(plan),
@@ -127,7 +127,7 @@ impl Selection {
         let first = if self.looks_back { 0 } else { FIRST_TOLD.min(steps.len()) };
         steps[first..].sort_shared_by_key(|step| Reverse((step.is_pinned, step.is_milestone, step.last)));
 
-        let is_rare = |step: &&Step| step.is_pinned || step.is_milestone;
+        let is_rare = |step: &&NodeEvent| step.is_pinned || step.is_milestone;
         let rare = steps[first..].iter().filter(is_rare).count().min(MILESTONES_TOLD + self.pinned.len());
         steps[first + rare..].sort_shared_by_key(|step| Reverse(step.last));
 
@@ -275,7 +275,7 @@ struct Reader<'a> {
     contents: IdMap<(u8, u64), Content>,
     /// The records of the step that is under way.
     open: Vec<Item>,
-    steps: Vec<Step>,
+    steps: Vec<NodeEvent>,
     read: u64,
     is_done: bool,
 }
@@ -313,7 +313,7 @@ impl Reader<'_> {
         let Record { id: record, time, .. } = first.record;
         let step = |times, first| {
             let what = sentence(&items, selection.broke_off == Some(record), self.has_harness);
-            Step {
+            NodeEvent {
                 record,
                 time,
                 node,
@@ -327,7 +327,7 @@ impl Reader<'_> {
                 shape: shape.clone(),
             }
         };
-        let is_alike = |known: &Step| known.node == node && known.shape == shape;
+        let is_alike = |known: &NodeEvent| known.node == node && known.shape == shape;
         match self.steps.iter_mut().find(|known| is_alike(known) && !known.is_pinned && !is_pinned) {
             Some(known) if selection.looks_back => *known = step(known.times + 1, known.first),
             Some(known) => {

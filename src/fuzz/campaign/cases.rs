@@ -3,7 +3,7 @@
 use super::tally::{Campaign, Empty};
 use super::times::Times;
 use crate::render::ci::{Broken, Cases};
-use squall_fuzzer::fuzz::Standing;
+use squall_fuzzer::fuzz::KnownStatus;
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted};
 
@@ -29,7 +29,7 @@ pub(crate) fn test_cases(campaign: &Campaign, profile: &str, times: &Times) -> C
     }
 
     let mut findings: u64 = campaign.causes.iter().map(|cause| cause.runs.count).sum();
-    for known in campaign.known().iter().filter(|known| known.standing != Standing::Surged) {
+    for known in campaign.known().iter().filter(|known| known.standing != KnownStatus::Surged) {
         findings += known.runs.map_or(0, |runs| runs.count);
         cases.add_skipped(&format!("known: {}", known.name()), profile, known.sentence());
     }

@@ -3,7 +3,7 @@
 use super::tally::Campaign;
 use crate::render::page::{BAD, FAINT, ODD, Page};
 use serde::Serialize;
-use squall_fuzzer::fuzz::{Cause, Conditions, FAULTS, Revisited, Standing, Symptom};
+use squall_fuzzer::fuzz::{Cause, Conditions, FAULTS, KnownStatus, Revisited, Symptom};
 use squall_judges::report::format::{count, counted, moment};
 use std::collections::BTreeMap;
 
@@ -70,7 +70,7 @@ impl Campaign {
         let all = self.known();
         page.heading("Known findings", &format!("{} in {file}", count(all.len() as u64)));
         for known in &all {
-            page.paragraph(&known.sentence(), if known.standing == Standing::Surged { BAD } else { ODD });
+            page.paragraph(&known.sentence(), if known.standing == KnownStatus::Surged { BAD } else { ODD });
         }
 
         if !all.is_empty() && !baseline.is_drawn_like(&self.extent) {
@@ -84,7 +84,7 @@ impl Campaign {
     /// How many of the failed runs are excused, as an addition to their number.
     pub(super) fn excused(&self) -> String {
         let known = self.known();
-        let excused = known.iter().filter(|known| known.standing == Standing::Seen);
+        let excused = known.iter().filter(|known| known.standing == KnownStatus::Seen);
         match (&self.saved_as, excused.filter_map(|known| known.runs).map(|runs| runs.count).sum()) {
             (Some(file), _) => format!(", and their findings are saved as known in {file}"),
             (None, 0) => String::new(),
@@ -159,7 +159,7 @@ struct Smallest {
 pub(super) struct Known {
     name: String,
     needs: Conditions,
-    standing: Standing,
+    standing: KnownStatus,
     runs: u64,
     replay: Option<String>,
 }

@@ -4,7 +4,7 @@ use super::{Campaign, Covered, Header, Plans, Shard};
 use crate::system::build;
 use crate::system::files::was_interrupted;
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::fuzz::{Baseline, Drawn, Extent, Failures};
+use squall_fuzzer::fuzz::{Drawn, Extent, Failures, ProfileBaseline};
 use squall_fuzzer::runner::{Hunt, Progress, abandoning_when};
 use squall_judges::report::{option_for, program_for, shell_word};
 use std::sync::Mutex;
@@ -33,7 +33,7 @@ impl Campaign {
     }
 
     /// Lets the baseline from the file of this name excuse failures. Call it before the first run.
-    pub(crate) fn excuse(&mut self, (name, baseline): (String, Baseline)) {
+    pub(crate) fn excuse(&mut self, (name, baseline): (String, ProfileBaseline)) {
         (self.baseline, self.failures) = (Some(name), Failures::new(Some(baseline)));
     }
 

@@ -2,7 +2,7 @@
 
 use super::SavedTable;
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::{Demand, Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Row, RowId};
 
 const MILLISECOND: u64 = 1_000_000;
 
@@ -36,18 +36,18 @@ pub(super) fn id(name: &str) -> RowId {
 
 /// The one expectation of the scenario.
 pub(super) fn goal() -> Demand {
-    Demand::Goal(testbed(&[]).goal.kept[0].clone())
+    Demand::Goal(under_test(&[]).goal.kept[0].clone())
 }
 
 /// The scenario, with the first text of each pair replaced by the second.
-pub(super) fn testbed(edits: &[[&str; 2]]) -> Testbed {
+pub(super) fn under_test(edits: &[[&str; 2]]) -> ClusterUnderTest {
     let mut text = SCENARIO.to_owned();
     for [old, new] in edits {
         assert!(text.contains(old), "{old}");
         text = text.replace(old, new);
     }
     let (plan, _) = squall_language::scenario::read(&text).unwrap_or_else(|errors| panic!("{errors}"));
-    Testbed::new(&plan, &text, None)
+    ClusterUnderTest::new(&plan, &text, None)
 }
 
 pub(super) fn table(rows: &[ExampleRow]) -> SavedTable {
@@ -55,7 +55,7 @@ pub(super) fn table(rows: &[ExampleRow]) -> SavedTable {
 }
 
 pub(super) fn edited_table(edits: &[[&str; 2]], rows: &[ExampleRow]) -> SavedTable {
-    SavedTable::new(&testbed(edits), &Vec::from_iter(rows.iter().map(ExampleRow::build)))
+    SavedTable::new(&under_test(edits), &Vec::from_iter(rows.iter().map(ExampleRow::build)))
 }
 
 impl ExampleRow {

@@ -1,6 +1,6 @@
 //! Joins the rows that fail in the same way into one weakness.
 
-use super::plan::{Extent, Planning, RemedyPlan};
+use super::fix::{Extent, Planning, RemedyPlan};
 use serde::Serialize;
 use squall_fuzzer::failure_modes::{Row, RowId};
 use squall_judges::report::RunVerdict;

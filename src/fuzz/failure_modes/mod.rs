@@ -1,17 +1,17 @@
 //! The report of `squall fuzz SCENARIO`, whose table `squall_fuzzer::failure_modes` makes.
 //!
 //! A [`TableReport`] has the rows and the verdict. Its `findings` join the rows that fail alike, and its
-//! `plan` changes the user's file so that they pass. A [`SavedTable`] can be a [`Baseline`], and the [`Gate`]
-//! then decides the verdict. `text`, `notes` and the `page` put all that into words and pictures.
+//! `fix` changes the user's file so that they pass. A [`SavedTable`] can be a [`TableBaseline`], and the
+//! [`Gate`] then decides the verdict. `text`, `notes` and the `page` put all that into words and pictures.
 
 mod baseline;
 #[cfg(test)]
 mod examples;
 mod findings;
+mod fix;
 mod gate;
 mod notes;
 pub(crate) mod page;
-mod plan;
 mod report;
 mod saved;
 
@@ -22,7 +22,7 @@ mod variants;
 mod version;
 mod workers;
 
-pub(crate) use baseline::Baseline;
+pub(crate) use baseline::TableBaseline;
 pub(crate) use gate::{Difference, Gate};
 pub(crate) use report::TableReport;
 pub(crate) use saved::SavedTable;

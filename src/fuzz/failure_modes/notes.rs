@@ -4,7 +4,7 @@ use super::TableReport;
 use super::text::time;
 use crate::experiment::FEWEST;
 use squall_core::plan::{Expectation, Storm};
-use squall_fuzzer::failure_modes::{Course, Family, Figure, Row, RowId, StaleReads, Standing};
+use squall_fuzzer::failure_modes::{Family, Figure, Row, RowId, RowStatus, ServiceGrade, StaleReads};
 use squall_judges::report::format::{at_most, count, counted};
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ impl TableReport<'_> {
     pub(super) fn worst_group(&self) -> Option<String> {
         let hidden = self.rows.iter().filter_map(|row| {
             let impact = Some(&row.impact)
-                .filter(|impact| impact.course >= Course::Degraded && !row.id.rules_out_service())?;
+                .filter(|impact| impact.course >= ServiceGrade::Degraded && !row.id.rules_out_service())?;
             let is_hidden = impact.worst_outage_ns / 2 > row.of_all_clients.worst_outage_ns;
 
             // No expectation applies to the clients of a site that is lost, so other outages come first.
@@ -75,7 +75,7 @@ impl TableReport<'_> {
             _ => format!("were stale in {}", counted(modes as u64, "failure mode")),
         };
 
-        let is_forbidden = self.testbed.scenario.expectations.contains(&Expectation::Linearizable);
+        let is_forbidden = self.under_test.scenario.expectations.contains(&Expectation::Linearizable);
         let advice = if is_forbidden { "" } else { " To forbid that, add `Linearizable` to `expect`." };
         Some(format!("Reads {were}: {why}.{advice}"))
     }
@@ -83,17 +83,17 @@ impl TableReport<'_> {
     /// What to write instead, if the goal allows less in a whole run than any failover took.
     pub(super) fn goal_without_failover(&self) -> Option<String> {
         // If an election fits into the budget, the outage may be the clients' own wait, which has a cure.
-        let election = self.testbed.schedule.shortest_timeout.nanos();
+        let election = self.under_test.schedule.shortest_timeout.nanos();
         let budget = self.error_budget.filter(|budget| budget.per_run_ns < election)?;
         let crash = self
             .row(RowId::LEADER_CRASH)
-            .filter(|row| row.fails_the_table() && row.impact.course == Course::ByItself)?;
+            .filter(|row| row.fails_the_table() && row.impact.course == ServiceGrade::ByItself)?;
         let quickest =
             *crash.of_all_clients.outages_ns.iter().min().filter(|outage| **outage > budget.per_run_ns)?;
 
         // Other seeds have longer outages than the worst of these.
         let passing =
-            self.rows.iter().filter(|row| row.impact.course == Course::ByItself && !row.only_informs());
+            self.rows.iter().filter(|row| row.impact.course == ServiceGrade::ByItself && !row.only_informs());
         let limit = passing.map(|row| row.of_all_clients.worst_outage_ns).max()? as f64 * ROOM_FOR_LUCK / 1e9;
         Some(format!(
             "No failover meets this goal in so short a run: it allows {} of outage, and the quickest failover caused {}. Expect `Downtime(at_most: \"{}s\")` instead, and check \"allowed in 30 days\" against how often your nodes fail.",
@@ -105,7 +105,7 @@ impl TableReport<'_> {
 
     /// For how long an operator has to wait between two restarts.
     pub(super) fn wait_between_restarts(&self) -> Option<String> {
-        let row = self.row(RowId::ROLLING_CATCH_UP).filter(|row| row.standing == Standing::Passes)?;
+        let row = self.row(RowId::ROLLING_CATCH_UP).filter(|row| row.standing == RowStatus::Passes)?;
         let times = row.measurements.iter().find(|measurement| measurement.figure == Figure::CatchUp)?;
         Some(format!(
             "A member that returns by snapshot needs up to {} to catch up ({}). Wait until it has before you stop the next.",
@@ -120,7 +120,7 @@ impl TableReport<'_> {
             storm.id.map_or(format!("storm[{place}]"), |id| format!("{:?}", id.as_str()))
         };
         let rules =
-            self.testbed.scenario.storms.iter().enumerate().filter(|(_, storm)| storm.trigger.is_some());
+            self.under_test.scenario.storms.iter().enumerate().filter(|(_, storm)| storm.trigger.is_some());
         let (automation, of_test): (Vec<_>, Vec<_>) = rules.partition(|(_, storm)| storm.is_automation);
 
         let has_acted = |rule: u32| self.table.runs.iter().any(|(_, run)| run.automation.contains(&rule));
@@ -140,7 +140,7 @@ impl TableReport<'_> {
 
     /// Why some rows have no verdict.
     pub(super) fn without_verdict(&self) -> Option<String> {
-        let rows = Vec::from_iter(self.rows.iter().filter(|row| row.standing == Standing::Untested));
+        let rows = Vec::from_iter(self.rows.iter().filter(|row| row.standing == RowStatus::Untested));
         let first = rows.first()?;
         if let Some(file) = rows.iter().find(|row| row.is_as_written()).filter(|_| rows.len() == 1) {
             return Some(format!(
@@ -159,7 +159,7 @@ impl TableReport<'_> {
 
     pub(super) fn assumption(&self) -> Option<String> {
         let cost =
-            self.testbed.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
+            self.under_test.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
         Some(format!(
             "* This failure mode assumes that a node handles {} messages a second, so it fails only if the cluster is unsafe. Set `cluster.host.cost_per_frame` to apply your goal.",
             count(1_000_000_000 / cost.nanos())
@@ -173,7 +173,7 @@ impl TableReport<'_> {
 
     /// How rare a failure the passing rows could have missed.
     pub(super) fn confidence(&self) -> Option<String> {
-        let is_mild = |row: &Row| row.is_harmless() || !self.testbed.can_matter(row.id);
+        let is_mild = |row: &Row| row.is_harmless() || !self.under_test.can_matter(row.id);
         let bound = |mild: bool| {
             let rows = self.rows.iter().filter(|row| is_mild(row) == mild && !row.failures.is_assumed);
             rows.filter_map(|row| row.may_still_fail).reduce(f64::max)
@@ -196,10 +196,10 @@ impl TableReport<'_> {
 
     /// Each thing that is lacking, after at most `most` of the failure modes that need it.
     pub(super) fn lacks(&self, most: usize) -> Vec<String> {
-        let is_asked = |name: &str| RowId::named(name).is_none_or(|row| self.testbed.is_asked(row));
+        let is_asked = |name: &str| RowId::named(name).is_none_or(|row| self.under_test.is_asked(row));
         let mut left: Vec<_> = self.not_tested.iter().filter(|one| is_asked(&one.name)).collect();
         let mut clauses = Vec::from_iter(
-            (!self.testbed.only.is_empty()).then(|| "all failure modes that `--only` leaves out".into()),
+            (!self.under_test.only.is_empty()).then(|| "all failure modes that `--only` leaves out".into()),
         );
         while let Some(needs) = left.first().map(|first| &first.needs) {
             let names: Vec<String> =
@@ -216,19 +216,19 @@ impl TableReport<'_> {
 
     /// What the figures mean, and what became of the scenario's own faults and expectations.
     pub(super) fn method(&self) -> Vec<String> {
-        let testbed = self.testbed;
-        let outage = if testbed.plan.clients.is_some() { "outage" } else { "period without a leader" };
+        let under_test = self.under_test;
+        let outage = if under_test.plan.clients.is_some() { "outage" } else { "period without a leader" };
         let mut sentences = vec![
             format!("typical and worst outage: the longest {outage} in the median run, and in any run."),
             format!(
                 "served in fault: the availability while the fault lasts. Most faults last {}.",
-                testbed.schedule.long()
+                under_test.schedule.long()
             ),
             "service lost: the mean time of service that one such fault takes from clients, in all.".into(),
             "during the fault: whether normal service returns while the fault lasts. If it is degraded, \
              operations keep failing or waiting, or elections go on."
                 .into(),
-            match &testbed.goal.kept[..] {
+            match &under_test.goal.kept[..] {
                 [] => "failed runs: those that break a safety rule, or do not recover.".into(),
                 kept => format!(
                     "failed runs: those that break a safety rule, do not recover, or miss {}.",
@@ -241,7 +241,7 @@ impl TableReport<'_> {
         if !unservable.is_empty() {
             sentences.push(format!("Judged on safety and recovery only: {}.", unservable.join(", ")));
         }
-        if testbed.own_faults > 0 {
+        if under_test.own_faults > 0 {
             sentences.push(
                 "An expectation that names one of your faults applies to the fault of each failure mode."
                     .into(),
@@ -255,7 +255,7 @@ impl TableReport<'_> {
                 counted(unlisted, "run")
             ));
         }
-        if testbed.goal.limits_elections() {
+        if under_test.goal.limits_elections() {
             sentences.push("Elections are limited only where the leader has no fault.".into());
         }
         sentences
@@ -269,13 +269,13 @@ impl TableReport<'_> {
 
     /// The expectations that no drawn run has to meet.
     pub(super) fn left_out(&self) -> Option<String> {
-        let left_out = &self.testbed.goal.left_out;
+        let left_out = &self.under_test.goal.left_out;
         (!left_out.is_empty()).then(|| format!("Only {} checks {}.", RowId::AsWritten, left_out.join("; ")))
     }
 
     /// Why an overload among these rows may have an outage that the goal does not allow.
     pub(super) fn overloads(&self, rows: &[&Row]) -> Option<String> {
-        let goal = &self.testbed.goal;
+        let goal = &self.under_test.goal;
         let allowed = self.error_budget.map_or(goal.longest_limit().nanos(), |budget| budget.per_run_ns);
         let exceeds = |row: &&Row| {
             row.id.description().family == Family::Overload
@@ -288,16 +288,16 @@ impl TableReport<'_> {
 
     /// What a reader may not expect of the goal and the model.
     pub(super) fn remarks(&self) -> Vec<String> {
-        let goal = &self.testbed.goal;
+        let goal = &self.under_test.goal;
         let mut remarks = Vec::new();
         if !goal.limits_outages() {
             remarks.push("Outages of any length pass. To limit them, add `Downtime` to `expect`.".into());
         }
-        if let Some(deadline) = self.testbed.plan.deadline() {
+        if let Some(deadline) = self.under_test.plan.deadline() {
             remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
         }
         let thin_runs: u64 = self.rows.iter().map(|row| row.thin_runs).sum();
-        if let Some(divisor) = self.testbed.thinning().filter(|_| thin_runs > 0) {
+        if let Some(divisor) = self.under_test.thinning().filter(|_| thin_runs > 0) {
             remarks.push(format!(
                 "To save time, {} had 1/{divisor} of your load. They add to no outage figure.",
                 counted(thin_runs, "passing run")

@@ -2,10 +2,10 @@
 
 use super::baseline::{self, Compared};
 use super::findings::{Finding, findings};
+use super::fix::{Planning, Task};
 use super::gate::mostly_have_few_runs;
-use super::plan::{Planning, Task};
 use super::saved::Origin;
-use super::{Baseline, Gate, SavedTable};
+use super::{Gate, SavedTable, TableBaseline};
 use crate::experiment::Runner;
 use crate::experiment::verdict::Total;
 use crate::import::spelling;
@@ -20,8 +20,8 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_fuzzer::failure_modes::{
-    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Revision, Row, RowId, Standing, Table, Testbed,
-    not_tested, verdict_of_table,
+    ClusterUnderTest, Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Revision, Row, RowId,
+    RowStatus, Table, not_tested, verdict_of_table,
 };
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
 use std::fs;
@@ -66,7 +66,7 @@ pub(crate) struct TableReport<'a> {
     pub(super) planning: Planning,
     pub(super) baseline: Option<Compared>,
     #[serde(skip)]
-    pub(super) testbed: &'a Testbed,
+    pub(super) under_test: &'a ClusterUnderTest,
     #[serde(skip)]
     excuses: Excuses,
     /// The rows of `--accept`.
@@ -82,14 +82,14 @@ pub(crate) struct TableReport<'a> {
 impl<'a> TableReport<'a> {
     /// Sums up a table. A `baseline` may need further runs, and accepts the weaknesses that it has too.
     pub(crate) fn new(
-        testbed: &'a Testbed,
+        under_test: &'a ClusterUnderTest,
         table: Table,
         accepted: &[RowId],
-        baseline: Option<&Baseline>,
+        baseline: Option<&TableBaseline>,
         runner: &Runner,
     ) -> Self {
         let gate = Gate { tolerated: 0.0, accepted, runner };
-        let (compared, excuses) = baseline.map(|baseline| baseline.compare(testbed, &table, gate)).unzip();
+        let (compared, excuses) = baseline.map(|baseline| baseline.compare(under_test, &table, gate)).unzip();
         let excuses = excuses.unwrap_or_else(|| Excuses::accepting(accepted));
 
         let difference = compared.as_ref().map(|compared| &compared.difference);
@@ -98,30 +98,30 @@ impl<'a> TableReport<'a> {
             difference.filter(|difference| !difference.is_complete).map(|_| "the comparison needs more time");
 
         // With `--only`, runs without a fault still show the normal service, but are not judged.
-        let runs = table.all_runs().filter(|(_, run)| testbed.is_asked(run.row)).count() as u64;
-        let (rows, digest) = (table.rows(testbed, &excuses), table.digest);
+        let runs = table.all_runs().filter(|(_, run)| under_test.is_asked(run.row)).count() as u64;
+        let (rows, digest) = (table.rows(under_test, &excuses), table.digest);
         Self {
-            scenario: &testbed.plan.name,
-            implementation: testbed.plan.cluster.implementation.name(),
-            verdict: verdict_of_table(testbed, &rows, &excuses).max(best_verdict),
+            scenario: &under_test.plan.name,
+            implementation: under_test.plan.cluster.implementation.name(),
+            verdict: verdict_of_table(under_test, &rows, &excuses).max(best_verdict),
             runs,
             digest,
             incomplete,
-            origin: Origin::new(testbed),
+            origin: Origin::new(under_test),
             text_without_set: None,
-            goal: &testbed.goal.kept,
-            expectations_left_out: &testbed.goal.left_out,
-            faults_left_out: testbed.own_faults,
-            long_fault_ns: testbed.schedule.long().nanos(),
-            layout: &testbed.layout,
-            error_budget: testbed.goal.error_budget(testbed.schedule),
-            assumed_cost_per_frame_ns: testbed.assumed_cost.map(Duration::nanos),
+            goal: &under_test.goal.kept,
+            expectations_left_out: &under_test.goal.left_out,
+            faults_left_out: under_test.own_faults,
+            long_fault_ns: under_test.schedule.long().nanos(),
+            layout: &under_test.layout,
+            error_budget: under_test.goal.error_budget(under_test.schedule),
+            assumed_cost_per_frame_ns: under_test.assumed_cost.map(Duration::nanos),
             findings: findings(&rows, &Planning::default()),
             planning: Planning::default(),
             baseline: compared,
-            not_tested: all_not_tested(testbed, &rows),
+            not_tested: all_not_tested(under_test, &rows),
             rows,
-            testbed,
+            under_test,
             excuses,
             accepted: accepted.into(),
             table,
@@ -131,7 +131,7 @@ impl<'a> TableReport<'a> {
 
     /// Writes the table as a baseline. That accepts its weaknesses, but no failed comparison with a baseline.
     pub(crate) fn save_baseline(&mut self, path: &Path) -> anyhow::Result<()> {
-        let table = SavedTable::new(self.testbed, &self.table.rows(self.testbed, &Excuses::default()));
+        let table = SavedTable::new(self.under_test, &self.table.rows(self.under_test, &Excuses::default()));
         let name = path.display();
         let has_few_runs = table.repeatable().is_none() && mostly_have_few_runs(&table.rows);
         let objection = if self.verdict > RunVerdict::Expectation {
@@ -161,8 +161,8 @@ impl<'a> TableReport<'a> {
 
         if self.baseline.is_none() {
             self.excuses = self.excuses.clone().and_weaknesses_of(&table.rows);
-            self.rows = self.table.rows(self.testbed, &self.excuses);
-            self.verdict = verdict_of_table(self.testbed, &self.rows, &self.excuses);
+            self.rows = self.table.rows(self.under_test, &self.excuses);
+            self.verdict = verdict_of_table(self.under_test, &self.rows, &self.excuses);
             self.findings = findings(&self.rows, &self.planning);
         }
         Ok(())
@@ -184,9 +184,9 @@ impl<'a> TableReport<'a> {
     /// Searches for a plan, if a row needs one. `trials` is the number of fresh seeds for its assessment, if
     /// the user names one. `announce` first gets the number of runs that this may take.
     pub(crate) fn plan(&mut self, trials: Option<u64>, runner: &Runner, announce: impl FnOnce(u64)) {
-        let Self { testbed, table, rows, excuses, .. } = &*self;
+        let Self { under_test, table, rows, excuses, .. } = &*self;
         let baseline = self.baseline.as_ref();
-        let task = Task { testbed, table, rows, excuses, baseline, trials };
+        let task = Task { under_test, table, rows, excuses, baseline, trials };
 
         // Whoever saves a baseline is content with the table.
         if task.has_work() && (self.saved.is_none() || self.verdict != RunVerdict::Pass) {
@@ -236,16 +236,21 @@ impl<'a> TableReport<'a> {
     pub(crate) fn write_rows(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
         create_folder(folder)?;
         for row in &mut self.rows {
-            let text = worst_run(row, self.testbed, self.testbed, format!("The worst run with {}.", row.id));
+            let text =
+                worst_run(row, self.under_test, self.under_test, format!("The worst run with {}.", row.id));
             row.file = Some(write_scenario(&folder.join(row.id.name()), Kind::Script, &text, files)?);
         }
 
         // The comparison may have had other faults and seeds than the table.
         if let Some(baseline) = &mut self.baseline
-            && let Some((row, testbed)) = baseline.worst_row().zip(baseline.difference.testbed.as_ref())
+            && let Some((row, under_test)) = baseline.worst_row().zip(baseline.difference.under_test.as_ref())
         {
-            let text =
-                worst_run(row, testbed, testbed, format!("The worst run with {} in the comparison.", row.id));
+            let text = worst_run(
+                row,
+                under_test,
+                under_test,
+                format!("The worst run with {} in the comparison.", row.id),
+            );
             baseline.worst_run = Some(write_scenario(&folder.join(REGRESSION), Kind::Script, &text, files)?);
         }
         Ok(())
@@ -254,10 +259,10 @@ impl<'a> TableReport<'a> {
     /// Writes the user's file with the plan, and the worst run that the plan fixes.
     pub(crate) fn write_plan(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
         let Some(plan) = &mut self.planning.plan else { return Ok(()) };
-        let text = sealed_plan(&plan.testbed.text);
+        let text = sealed_plan(&plan.under_test.text);
 
         // The answer to a narrower question must not replace an earlier plan.
-        let is_partial = !self.testbed.only.is_empty() || self.text_without_set.is_some();
+        let is_partial = !self.under_test.only.is_empty() || self.text_without_set.is_some();
         let earlier = fs::read_to_string(folder.join(PLANNED).with_extension("ron"));
         let name =
             if is_partial && earlier.is_ok_and(|earlier| earlier != text) { PARTLY_PLANNED } else { PLANNED };
@@ -267,8 +272,12 @@ impl<'a> TableReport<'a> {
             if let Some(remedy) = &mut finding.remedy
                 && let Some(row) = self.rows.iter().find(|row| row.id == finding.modes[0])
             {
-                let text =
-                    worst_run(row, self.testbed, &plan.testbed, format!("With {}.", plan.assessment.with));
+                let text = worst_run(
+                    row,
+                    self.under_test,
+                    &plan.under_test,
+                    format!("With {}.", plan.assessment.with),
+                );
                 remedy.file = Some(write_scenario(
                     &folder.join(format!("{}-cured", row.id)),
                     Kind::Script,
@@ -290,12 +299,14 @@ impl<'a> TableReport<'a> {
             }
 
             let skipped = match row.standing {
-                Standing::Excused(Excuse::Accepted) => format!("An accepted failure mode. {}", row.failure()),
-                Standing::Excused(Excuse::AssumedCapacity) => {
+                RowStatus::Excused(Excuse::Accepted) => {
+                    format!("An accepted failure mode. {}", row.failure())
+                }
+                RowStatus::Excused(Excuse::AssumedCapacity) => {
                     format!("{}, with an assumed capacity", row.failure())
                 }
-                Standing::Excused(Excuse::FailsWithoutFault) | Standing::Untested => row.failure(),
-                Standing::Passes | Standing::Fails => {
+                RowStatus::Excused(Excuse::FailsWithoutFault) | RowStatus::Untested => row.failure(),
+                RowStatus::Passes | RowStatus::Fails => {
                     let failure =
                         row.fails_the_table().then(|| (self.failure(row), self.command("run", row)));
                     cases.add_mode(row.id.name(), file, row.runs, failure);
@@ -306,7 +317,7 @@ impl<'a> TableReport<'a> {
         }
         for NotTested { name, needs } in &self.not_tested {
             let row = RowId::named(name)
-                .filter(|row| self.testbed.is_asked(*row) && !self.excuses.cover(*row, &Demand::Quorum));
+                .filter(|row| self.under_test.is_asked(*row) && !self.excuses.cover(*row, &Demand::Quorum));
             match row.and_then(|row| self.weakness_of_layout(row)) {
                 Some(why) => cases.add_mode(name, file, 0, Some((why, None))),
                 None => cases.add_skipped(name, file, format!("not tested: needs {needs}")),
@@ -352,11 +363,11 @@ impl<'a> TableReport<'a> {
     /// Why a row fails.
     pub(super) fn failure(&self, row: &Row) -> String {
         let of_layout = self.weakness_of_layout(row.id).filter(|_| row.verdict() == RunVerdict::Expectation);
-        of_layout.unwrap_or_else(|| row.failure_with_advice(self.testbed))
+        of_layout.unwrap_or_else(|| row.failure_with_advice(self.under_test))
     }
 
     fn weakness_of_layout(&self, row: RowId) -> Option<String> {
-        let (_, why) = self.testbed.weaknesses_of_layout().find(|(name, _)| *name == row)?;
+        let (_, why) = self.under_test.weaknesses_of_layout().find(|(name, _)| *name == row)?;
         Some(format!("{why}. If you accept that, add `--accept {row}`"))
     }
 
@@ -370,22 +381,22 @@ impl<'a> TableReport<'a> {
     }
 
     pub(super) fn command_for_file(&self, verb: &str, file: &str) -> String {
-        let implementation = self.testbed.plan.cluster.implementation;
+        let implementation = self.under_test.plan.cluster.implementation;
         format!("{} {verb} {}{}", program_for(implementation), shell_word(file), option_for(implementation))
     }
 }
 
 /// The failures that these rows say nothing about, and the parts of an imported cluster that no run has.
-fn all_not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
-    let unsimulated = spelling::unsimulated(&testbed.scenario.cluster.written_as);
-    let mut all = not_tested(testbed, rows);
+fn all_not_tested(under_test: &ClusterUnderTest, rows: &[Row]) -> Vec<NotTested> {
+    let unsimulated = spelling::unsimulated(&under_test.scenario.cluster.written_as);
+    let mut all = not_tested(under_test, rows);
     all.extend(unsimulated.map(|name| NotTested { name, needs: "a test on your real cluster".into() }));
     all
 }
 
-/// The text of a row's worst run, for the testbed of its table or for a variant of that.
-fn worst_run(row: &Row, testbed: &Testbed, variant: &Testbed, about: String) -> String {
-    let run = squall_language::scenario::write(&Plan { about, ..row.worst_run(testbed, variant) });
+/// The text of a row's worst run, for the cluster of its table or for a variant of that.
+fn worst_run(row: &Row, under_test: &ClusterUnderTest, variant: &ClusterUnderTest, about: String) -> String {
+    let run = squall_language::scenario::write(&Plan { about, ..row.worst_run(under_test, variant) });
     sealed(&format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.id))
 }
 

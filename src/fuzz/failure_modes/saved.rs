@@ -6,8 +6,8 @@ use super::version::unstated_revision;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Demand, Revision, Row, RowId, Testbed};
-use squall_fuzzer::fuzz::{BASELINE_MARK, Baseline};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Revision, Row, RowId};
+use squall_fuzzer::fuzz::{BASELINE_MARK, ProfileBaseline};
 use squall_judges::report::PATIENCE;
 use squall_language::{adapters, scenario};
 use std::collections::BTreeSet;
@@ -35,7 +35,7 @@ pub(crate) struct SavedTable {
     pub(super) rows: Vec<Row>,
     /// Its cluster, if this version can read the scenario.
     #[serde(skip)]
-    pub(super) testbed: Option<Testbed>,
+    pub(super) under_test: Option<ClusterUnderTest>,
     #[serde(skip)]
     pub(super) revision: Revision,
 }
@@ -54,37 +54,37 @@ pub(super) struct Origin {
 }
 
 impl Origin {
-    pub(super) fn new(testbed: &Testbed) -> Self {
+    pub(super) fn new(under_test: &ClusterUnderTest) -> Self {
         Self {
-            version: testbed.plan.cluster.implementation.version(),
+            version: under_test.plan.cluster.implementation.version(),
             revision: Some(Revision::CURRENT),
-            text: testbed.text.clone(),
-            has_clients: testbed.plan.clients.is_some(),
-            deadline_ns: testbed.plan.deadline().map(Duration::nanos),
-            recover_within_ns: testbed.recover_within.map(Duration::nanos),
+            text: under_test.text.clone(),
+            has_clients: under_test.plan.clients.is_some(),
+            deadline_ns: under_test.plan.deadline().map(Duration::nanos),
+            recover_within_ns: under_test.recover_within.map(Duration::nanos),
         }
     }
 }
 
 impl SavedTable {
-    pub(super) fn new(testbed: &Testbed, rows: &[Row]) -> Self {
+    pub(super) fn new(under_test: &ClusterUnderTest, rows: &[Row]) -> Self {
         Self {
-            scenario: testbed.plan.name.clone(),
-            implementation: testbed.plan.cluster.implementation.name().into(),
+            scenario: under_test.plan.name.clone(),
+            implementation: under_test.plan.cluster.implementation.name().into(),
             incomplete: None,
-            goal: testbed.goal.kept.clone(),
-            written: testbed.goal.written.clone(),
-            long_fault_ns: testbed.schedule.long().nanos(),
-            origin: Some(Origin::new(testbed)),
+            goal: under_test.goal.kept.clone(),
+            written: under_test.goal.written.clone(),
+            long_fault_ns: under_test.schedule.long().nanos(),
+            origin: Some(Origin::new(under_test)),
             rows: rows.to_vec(),
-            testbed: Some(testbed.clone()),
+            under_test: Some(under_test.clone()),
             revision: Revision::CURRENT,
         }
     }
 
     /// Reads a table or a baseline; `Ok(None)` if the text is anything else.
     pub(crate) fn parse(text: &str) -> Result<Option<Self>, String> {
-        let is_baseline = text.contains(BASELINE_MARK) && !Baseline::is_meant_by(text);
+        let is_baseline = text.contains(BASELINE_MARK) && !ProfileBaseline::is_meant_by(text);
         if !text.contains(r#""failure_modes""#) && !is_baseline {
             return Ok(None);
         }
@@ -115,7 +115,7 @@ impl SavedTable {
             origin.text = text;
         }
         table.revision = table.read_revision();
-        table.set_testbed(table.read_testbed());
+        table.set_cluster(table.read_cluster());
         if table.rows.is_empty() && table.repeatable().is_none() {
             return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
         }
@@ -143,17 +143,17 @@ impl SavedTable {
         self.revision >= Revision::MEASUREMENTS
     }
 
-    pub(super) fn set_testbed(&mut self, testbed: Option<Testbed>) {
-        self.written = testbed.as_ref().map_or(Vec::new(), |testbed| testbed.goal.written.clone());
-        self.testbed = testbed;
+    pub(super) fn set_cluster(&mut self, under_test: Option<ClusterUnderTest>) {
+        self.written = under_test.as_ref().map_or(Vec::new(), |under_test| under_test.goal.written.clone());
+        self.under_test = under_test;
     }
 
     /// A file starts no software of the user's, so Squall's Raft stands in to read the settings for that.
-    fn read_testbed(&self) -> Option<Testbed> {
+    fn read_cluster(&self) -> Option<ClusterUnderTest> {
         let origin = self.origin.as_ref()?;
         let (plan, _) =
             scenario::read_for(&origin.text, Some(self.built_in().unwrap_or(Implementation::Squall))).ok()?;
-        Some(Testbed::new(&plan, &origin.text, origin.recover_within_ns.map(Duration::from_nanos)))
+        Some(ClusterUnderTest::new(&plan, &origin.text, origin.recover_within_ns.map(Duration::from_nanos)))
     }
 
     fn built_in(&self) -> Option<Implementation> {
@@ -164,15 +164,15 @@ impl SavedTable {
 
     /// Its cluster, if that can run again. The user's own software may have changed, whatever its version
     /// says.
-    pub(super) fn repeatable(&self) -> Option<&Testbed> {
-        self.testbed.as_ref().filter(|_| self.built_in().is_some())
+    pub(super) fn repeatable(&self) -> Option<&ClusterUnderTest> {
+        self.under_test.as_ref().filter(|_| self.built_in().is_some())
     }
 
     /// Each setting and each expectation in which it differs from an `old` table, and last any new names.
     pub(super) fn changes_since(&self, old: &Self) -> Vec<String> {
-        let testbeds = old.testbeds_with(self);
-        let renames = testbeds.map(Renames::new).unwrap_or_default();
-        let mut changes = testbeds
+        let clusters = old.clusters_with(self);
+        let renames = clusters.map(Renames::new).unwrap_or_default();
+        let mut changes = clusters
             .map_or(Vec::new(), |[old, new]| scenario::changes_of_text(&renames.apply(&old.text), &new.text));
 
         let old_goal = Vec::from_iter(old.goal.iter().map(|text| renames.apply(text)));
@@ -183,15 +183,16 @@ impl SavedTable {
         changes
     }
 
-    /// Whether it is about the implementation of a testbed, and about its scenario under any name.
-    pub(crate) fn is_for(&self, testbed: &Testbed) -> bool {
+    /// Whether it is about the implementation of a cluster, and about its scenario under any name.
+    pub(crate) fn is_for(&self, under_test: &ClusterUnderTest) -> bool {
         let is_renamed = || {
-            let implementation = testbed.plan.cluster.implementation;
-            let own = self.origin.as_ref().and_then(|origin| testbed.variant(&origin.text, implementation));
-            own.is_some_and(|own| own.runs_like(testbed))
+            let implementation = under_test.plan.cluster.implementation;
+            let own =
+                self.origin.as_ref().and_then(|origin| under_test.variant(&origin.text, implementation));
+            own.is_some_and(|own| own.runs_like(under_test))
         };
-        (self.scenario == testbed.plan.name || is_renamed())
-            && self.implementation == testbed.plan.cluster.implementation.name()
+        (self.scenario == under_test.plan.name || is_renamed())
+            && self.implementation == under_test.plan.cluster.implementation.name()
     }
 
     /// Why the figures of another table mean something else; none if they can be compared.
@@ -224,7 +225,8 @@ impl SavedTable {
     /// Whether the runs of another table had to meet shares in the same way.
     pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
         let has_periods = |table: &Self| {
-            table.has_measurements() && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
+            table.has_measurements()
+                && table.under_test.as_ref().is_some_and(ClusterUnderTest::has_share_periods)
         };
         has_periods(self) == has_periods(other) || self.has_measurements() && other.has_measurements()
     }
@@ -232,32 +234,32 @@ impl SavedTable {
     /// Whether another table has the same faults, as far as both tell.
     pub(super) fn has_faults_of(&self, other: &Self) -> bool {
         self.long_fault_ns == other.long_fault_ns
-            && self.testbeds_with(other).is_none_or(|[own, other]| own.schedule == other.schedule)
+            && self.clusters_with(other).is_none_or(|[own, other]| own.schedule == other.schedule)
     }
 
     /// Whether the clients of another table offer the same load, as far as both tell.
     pub(super) fn has_load_of(&self, other: &Self) -> bool {
-        let load = |testbed: &Testbed| {
-            let mut groups = Vec::from_iter(testbed.plan.groups().iter().map(|group| group.count));
+        let load = |under_test: &ClusterUnderTest| {
+            let mut groups = Vec::from_iter(under_test.plan.groups().iter().map(|group| group.count));
             groups.sort_unstable();
-            testbed.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
+            under_test.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
         };
-        self.testbeds_with(other).is_none_or(|[own, other]| load(own) == load(other))
+        self.clusters_with(other).is_none_or(|[own, other]| load(own) == load(other))
     }
 
     /// Whether its clients ask less than those of the `other` table, as far as both tell.
     pub(super) fn has_lighter_load_than(&self, other: &Self) -> bool {
-        self.testbeds_with(other).is_some_and(|[own, other]| own.has_lighter_load_than(other))
+        self.clusters_with(other).is_some_and(|[own, other]| own.has_lighter_load_than(other))
     }
 
-    pub(super) fn testbeds_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Testbed; 2]> {
-        Some([self.testbed.as_ref()?, other.testbed.as_ref()?])
+    pub(super) fn clusters_with<'a>(&'a self, other: &'a Self) -> Option<[&'a ClusterUnderTest; 2]> {
+        Some([self.under_test.as_ref()?, other.under_test.as_ref()?])
     }
 
     /// Whether each mode that its cluster allows has runs.
     pub(super) fn has_all_rows(&self) -> bool {
         let mut lacking = RowId::all().filter(|row| *row != RowId::TwoFaults && self.row(*row).is_none());
-        self.testbed.as_ref().is_some_and(|testbed| lacking.all(|row| !testbed.can_test(row)))
+        self.under_test.as_ref().is_some_and(|under_test| lacking.all(|row| !under_test.can_test(row)))
     }
 
     pub(super) fn row(&self, id: RowId) -> Option<&Row> {

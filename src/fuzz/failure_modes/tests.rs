@@ -1,26 +1,26 @@
 //! The standing of rows and the verdict of a table, on constructed figures.
 
-use super::examples::{ExampleRow, goal, id, row, testbed};
-use squall_fuzzer::failure_modes::{Demand, Excuses, RowId, Testbed, verdict_of_table};
+use super::examples::{ExampleRow, goal, id, row, under_test};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Excuses, RowId, verdict_of_table};
 use squall_judges::report::RunVerdict::{self, Expectation, Pass, Safety, Vacuous};
 
-fn verdict(testbed: &Testbed, rows: &[ExampleRow], excuses: &Excuses) -> RunVerdict {
+fn verdict(under_test: &ClusterUnderTest, rows: &[ExampleRow], excuses: &Excuses) -> RunVerdict {
     // Most tests describe only the rows that matter to them.
-    let mut testbed = testbed.clone();
-    testbed.may_lack_rows = true;
-    verdict_of_table(&testbed, &Vec::from_iter(rows.iter().map(ExampleRow::build)), excuses)
+    let mut under_test = under_test.clone();
+    under_test.may_lack_rows = true;
+    verdict_of_table(&under_test, &Vec::from_iter(rows.iter().map(ExampleRow::build)), excuses)
 }
 
 #[test]
 fn a_table_that_lacks_any_row_has_no_verdict() {
-    let testbed = testbed(&[]);
+    let under_test = under_test(&[]);
     let all =
-        Vec::from_iter(RowId::all().filter(|id| testbed.can_test(*id)).map(|id| row(id.name()).build()));
-    assert_eq!(verdict_of_table(&testbed, &all, &Excuses::default()), Pass);
+        Vec::from_iter(RowId::all().filter(|id| under_test.can_test(*id)).map(|id| row(id.name()).build()));
+    assert_eq!(verdict_of_table(&under_test, &all, &Excuses::default()), Pass);
 
     for lacking in &all {
         let others = Vec::from_iter(all.iter().filter(|row| row.id != lacking.id).cloned());
-        assert_eq!(verdict_of_table(&testbed, &others, &Excuses::default()), Vacuous, "{}", lacking.id);
+        assert_eq!(verdict_of_table(&under_test, &others, &Excuses::default()), Vacuous, "{}", lacking.id);
     }
 }
 
@@ -40,7 +40,7 @@ fn a_table_has_its_gravest_verdict_that_counts_and_passes_only_if_a_fault_was_te
         (vec![calm(), flood()], Vacuous),
         (vec![calm(), crash().with("verdict", "vacuous")], Vacuous),
     ] {
-        assert_eq!(verdict(&testbed(&[]), &rows, &Excuses::default()), expected);
+        assert_eq!(verdict(&under_test(&[]), &rows, &Excuses::default()), expected);
     }
 }
 
@@ -52,23 +52,23 @@ fn a_broken_rule_is_named_with_its_time_in_milliseconds() {
 
 #[test]
 fn each_row_that_is_asked_for_needs_a_verdict() {
-    let mut testbed = testbed(&[]);
-    testbed.only = vec![id("no-fault")];
-    assert_eq!(verdict(&testbed, &[row("no-fault")], &Excuses::default()), Pass);
+    let mut under_test = under_test(&[]);
+    under_test.only = vec![id("no-fault")];
+    assert_eq!(verdict(&under_test, &[row("no-fault")], &Excuses::default()), Pass);
 
-    testbed.only.push(id("leader-crash"));
-    assert_eq!(verdict(&testbed, &[row("no-fault")], &Excuses::default()), Vacuous);
+    under_test.only.push(id("leader-crash"));
+    assert_eq!(verdict(&under_test, &[row("no-fault")], &Excuses::default()), Vacuous);
 }
 
 #[test]
 fn a_weak_layout_fails_without_any_run_unless_it_is_known() {
-    let (two_voters, rows) = (testbed(&[["voters: 3", "voters: 2"]]), [row("slow-links")]);
+    let (two_voters, rows) = (under_test(&[["voters: 3", "voters: 2"]]), [row("slow-links")]);
     let since = |baseline| Excuses::default().and_layout_of(Some(baseline), &[]);
 
     assert_eq!(verdict(&two_voters, &rows, &Excuses::default()), Expectation);
     assert_eq!(verdict(&two_voters, &rows, &Excuses::accepting(&[id("critical-node")])), Pass);
     assert_eq!(verdict(&two_voters, &rows, &since(&two_voters)), Pass);
-    assert_eq!(verdict(&two_voters, &rows, &since(&testbed(&[]))), Expectation);
+    assert_eq!(verdict(&two_voters, &rows, &since(&under_test(&[]))), Expectation);
 }
 
 #[test]

@@ -3,18 +3,18 @@
 use super::TableReport;
 use super::baseline::Compared;
 use super::findings::findings;
+use super::fix::Planning;
 use super::notes::{
     allowed_cell, is_counted, label, listed_modes, names, repeated_elections, sequential_caller,
 };
 use super::page::Content;
-use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
 use crate::render::page::{
     BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks, capitalised,
 };
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_fuzzer::failure_modes::{Course, Row, RowId, Standing};
+use squall_fuzzer::failure_modes::{Row, RowId, RowStatus, ServiceGrade};
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
 use std::collections::BTreeMap;
@@ -110,7 +110,7 @@ impl TableReport<'_> {
     pub(crate) fn content<'a>(&'a self, title: &'a str) -> Content<'a> {
         Content {
             title,
-            testbed: self.testbed,
+            under_test: self.under_test,
             rows: &self.rows,
             planned: self.planning.plan.as_ref(),
             opening: blocks(NO_KINDS, |page| {
@@ -217,9 +217,9 @@ impl TableReport<'_> {
             None => "",
         };
         let file = match self.row(RowId::AsWritten).map(|row| (row.standing, row.fails_own_seed)) {
-            Some((Standing::Fails, true)) => "fails as it is written; ",
-            Some((Standing::Fails, false)) => "fails as it is written with some seeds; ",
-            Some((Standing::Untested, _)) => "no verdict as it is written; ",
+            Some((RowStatus::Fails, true)) => "fails as it is written; ",
+            Some((RowStatus::Fails, false)) => "fails as it is written with some seeds; ",
+            Some((RowStatus::Untested, _)) => "no verdict as it is written; ",
             _ => "",
         };
         format!("{safety}{file}{}{reads}", self.survival())
@@ -234,7 +234,7 @@ impl TableReport<'_> {
         let regressions =
             self.baseline.as_ref().map_or(0, |baseline| baseline.difference.count_regressions());
         let mut text = match modes().count() as u64 {
-            0 if self.verdict == RunVerdict::Pass && self.testbed.only.contains(&RowId::NoFault) => {
+            0 if self.verdict == RunVerdict::Pass && self.under_test.only.contains(&RowId::NoFault) => {
                 return "meets its goal without any fault; no failure mode has a verdict".into();
             }
             0 if self.verdict == RunVerdict::Pass
@@ -246,7 +246,7 @@ impl TableReport<'_> {
                 format!("{}; no failure mode has a verdict", counted(regressions as u64, "regression"))
             }
             0 => "no failure mode has a verdict".into(),
-            tested if self.testbed.goal.is_untestable => {
+            tested if self.under_test.goal.is_untestable => {
                 format!(
                     "none of its goal can be tested; recovers from {survived} of {}",
                     counted(tested, "failure mode")
@@ -272,7 +272,7 @@ impl TableReport<'_> {
         if let Some(why) = self.incomplete {
             text += &format!("; {why}");
         }
-        if self.not_tested.len() > modes().count() || !self.testbed.only.is_empty() {
+        if self.not_tested.len() > modes().count() || !self.under_test.only.is_empty() {
             text += &format!("; {} are not tested", self.not_tested.len());
         }
         text
@@ -299,25 +299,25 @@ impl TableReport<'_> {
     }
 
     fn name(&self) -> String {
-        format!("{}{}", self.scenario, with_other(self.testbed.plan.cluster.implementation))
+        format!("{}{}", self.scenario, with_other(self.under_test.plan.cluster.implementation))
     }
 
     fn layout(&self, page: &mut Page<'_>) {
-        let style = if self.testbed.weaknesses_of_layout().next().is_some() { BAD } else { Style::new() };
-        page.paragraph(&format!("Cluster: {}", self.testbed.layout.words()), style);
+        let style = if self.under_test.weaknesses_of_layout().next().is_some() { BAD } else { Style::new() };
+        page.paragraph(&format!("Cluster: {}", self.under_test.layout.words()), style);
     }
 
     /// All rows that fail, then degraded ones, and then others, up to `most` if that leaves room for them.
     fn table(&self, page: &mut Page<'_>, most: usize, detail: Detail) {
         let (harmless, mut others): (Vec<&Row>, Vec<&Row>) =
-            self.rows.iter().partition(|row| row.is_harmless() && self.testbed.only.is_empty());
+            self.rows.iter().partition(|row| row.is_harmless() && self.under_test.only.is_empty());
         let needs_action = |row: &Row| row.is_weak() || !row.only_informs() && row.is_degraded();
         others.sort_by_key(|row| {
             (!row.fails_the_table(), !row.is_weak(), !needs_action(row), row.only_informs())
         });
         let failing = others.partition_point(|row| row.fails_the_table());
         let urgent = others.partition_point(|row| needs_action(row)).min(failing + ROWS_IN_LIST);
-        let fewest = urgent.max(self.testbed.only.len().min(ROWS_IN_LIST)).min(others.len());
+        let fewest = urgent.max(self.under_test.only.len().min(ROWS_IN_LIST)).min(others.len());
 
         let (shown, hidden) = others.split_at(most.clamp(fewest, others.len()));
         if !shown.is_empty() {
@@ -442,7 +442,7 @@ impl TableReport<'_> {
             let row = self.row(finding.modes[0]).expect("findings come from rows");
             page.heading("Fails", &listed_modes(&names(&finding.modes), most.max(ROWS_IN_LIST)));
             let size =
-                row.size.clone().map(|usual| self.testbed.size_if_short(row.seeds[0]).unwrap_or(usual));
+                row.size.clone().map(|usual| self.under_test.size_if_short(row.seeds[0]).unwrap_or(usual));
             let fault = size.map_or(String::new(), |size| {
                 format!("{} ({}, {size}). ", row.id.description().sentence.trim_end_matches('.'), row.id)
             });
@@ -463,13 +463,13 @@ impl TableReport<'_> {
 }
 
 /// What became of the service while the fault lasted.
-const fn course_words(course: Course) -> &'static str {
+const fn course_words(course: ServiceGrade) -> &'static str {
     match course {
-        Course::Unaffected => "no outage",
-        Course::ByItself => "recovers",
-        Course::Degraded => "degraded",
-        Course::Down => "stays down",
-        Course::Never => "never\nrecovers",
+        ServiceGrade::Unaffected => "no outage",
+        ServiceGrade::ByItself => "recovers",
+        ServiceGrade::Degraded => "degraded",
+        ServiceGrade::Down => "stays down",
+        ServiceGrade::Never => "never\nrecovers",
     }
 }
 

@@ -65,14 +65,14 @@ struct Variant<'a> {
 impl<'a> Variants<'a> {
     pub(crate) fn add(&mut self, varied: &[Assignment], table: TableReport<'a>) {
         let [first, own] = [self.tables().next().unwrap_or(&table), &table]
-            .map(|one| SavedTable::new(one.testbed, &one.rows));
+            .map(|one| SavedTable::new(one.under_test, &one.rows));
         let difference = Difference::new(&first, &own, 0.0);
         let shared =
             difference.changes.iter().filter(|change| change.old.is_some() && !change.new.only_informs());
 
         // The faults of the file count too, such as a disk that loses flushes.
-        let mut setup = Setup::of(&table.testbed.plan);
-        setup.guarantees = Guarantees::of(&table.testbed.scenario);
+        let mut setup = Setup::of(&table.under_test.plan);
+        setup.guarantees = Guarantees::of(&table.under_test.scenario);
 
         // For the same cluster, a heavier load is never better, and a lighter one never worse.
         let of_first = self.variants.first().map_or(&setup, |first| &first.setup).clone();
@@ -204,7 +204,7 @@ impl<'a> Variants<'a> {
         };
         let head = ["failure mode".into()].into_iter().chain(self.variants.iter().map(title));
         let mut grid = Grid::with_head(head);
-        let tolerated = self.tables().map(|table| table.testbed.layout.tolerated_failures.to_string());
+        let tolerated = self.tables().map(|table| table.under_test.layout.tolerated_failures.to_string());
         grid.faint_first(["lost voters tolerated".into()].into_iter().chain(tolerated).collect());
 
         let rows = self.worst_first();

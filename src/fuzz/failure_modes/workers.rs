@@ -2,15 +2,15 @@
 
 use crate::experiment::Runner;
 use crate::system::files::was_interrupted;
-use squall_fuzzer::failure_modes::{NumberedRun, Table, Testbed, Workers};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, NumberedRun, Table, Workers};
 use squall_fuzzer::runner::Progress;
 
 /// The workers of the tables that the gate and the plan make for themselves.
 pub(super) struct RunnerWorkers(Runner);
 
 impl RunnerWorkers {
-    pub(super) fn new(testbed: &Testbed, runner: &Runner) -> Self {
-        Self(runner.for_runs_like(&testbed.plan))
+    pub(super) fn new(under_test: &ClusterUnderTest, runner: &Runner) -> Self {
+        Self(runner.for_runs_like(&under_test.plan))
     }
 }
 
@@ -21,11 +21,17 @@ impl Workers for RunnerWorkers {
 }
 
 /// Adds the runs of the file as it is written to the merged runs of `count` seeds from the `first` on.
-pub(crate) fn run_as_written(table: &mut Table, testbed: &Testbed, first: u64, count: u64, runner: &Runner) {
-    table.run_as_written(testbed, first, count, &mut RunnerWorkers::new(testbed, runner));
+pub(crate) fn run_as_written(
+    table: &mut Table,
+    under_test: &ClusterUnderTest,
+    first: u64,
+    count: u64,
+    runner: &Runner,
+) {
+    table.run_as_written(under_test, first, count, &mut RunnerWorkers::new(under_test, runner));
 }
 
 /// Finds out whether the runs that did not recover in time do so later, as far as the time lasts.
-pub(crate) fn follow_up(table: &mut Table, testbed: &Testbed, runner: &Runner) {
-    runner.unless_given_up(|| table.follow_up(testbed, &was_interrupted));
+pub(crate) fn follow_up(table: &mut Table, under_test: &ClusterUnderTest, runner: &Runner) {
+    runner.unless_given_up(|| table.follow_up(under_test, &was_interrupted));
 }

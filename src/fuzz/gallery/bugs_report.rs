@@ -1,6 +1,6 @@
 //! Runs the script of each planted bug, hunts the bug in random runs, and reports what caught it.
 
-use super::{Exhibit, Found, Verdict, hunt};
+use super::{BugResult, Exhibit, Found, hunt};
 use crate::experiment::Runner;
 use crate::render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
 use serde::Serialize;
@@ -28,7 +28,7 @@ pub(crate) fn verdicts(
     profile: &Profile,
     Effort { starts, within }: Effort,
     threads: usize,
-) -> Result<Vec<Verdict>, Errors> {
+) -> Result<Vec<BugResult>, Errors> {
     let bugs = exhibits.len() as u64;
     let runner = Runner::new(threads, true);
     let scripts = runner.collect(bugs, Progress::of_hunts, |number| exhibits[number as usize].show());
@@ -41,7 +41,7 @@ pub(crate) fn verdicts(
 
     let mut verdicts = Vec::new();
     for (&exhibit, shown) in exhibits.iter().zip(scripts) {
-        verdicts.push(Verdict {
+        verdicts.push(BugResult {
             exhibit,
             shown: shown?,
             found: hunts.by_ref().take(starts as usize).collect(),
@@ -51,7 +51,7 @@ pub(crate) fn verdicts(
 }
 
 /// The verdicts as text. `profile` is the profile of the hunts, as the user named it.
-pub(crate) fn table(gallery: &[Verdict], profile: &str, effort: Effort, form: &Form<'_>) -> String {
+pub(crate) fn table(gallery: &[BugResult], profile: &str, effort: Effort, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.title("Gallery", "planted bugs, and what catches them");
     page.gap();
@@ -101,8 +101,8 @@ pub(crate) fn table(gallery: &[Verdict], profile: &str, effort: Effort, form: &F
 }
 
 /// A bug's row of the table. Without hunts it has no columns for them.
-fn row(verdict: &Verdict, hunted: bool, within: u64) -> Vec<String> {
-    let Verdict { exhibit, shown, .. } = verdict;
+fn row(verdict: &BugResult, hunted: bool, within: u64) -> Vec<String> {
+    let BugResult { exhibit, shown, .. } = verdict;
     let by = match shown.at {
         Some(_) if shown.caught => exhibit.breaks.name().into(),
         Some(_) => "not the bug alone".into(),
@@ -140,14 +140,14 @@ struct Entry {
     bug: &'static str,
     breaks: &'static str,
     caught: bool,
-    script: Script,
+    script: ScriptedRun,
     median_seeds: Option<u64>,
     median_simulated_ns: Option<u64>,
     hunts: Vec<Hunt>,
 }
 
 #[derive(Serialize)]
-struct Script {
+struct ScriptedRun {
     path: String,
     caught: bool,
     by: Vec<&'static str>,
@@ -164,15 +164,15 @@ struct Hunt {
 }
 
 impl Document {
-    pub(crate) fn new(gallery: &[Verdict], profile: String, Effort { starts, within }: Effort) -> Self {
-        let caught = gallery.iter().all(Verdict::caught);
+    pub(crate) fn new(gallery: &[BugResult], profile: String, Effort { starts, within }: Effort) -> Self {
+        let caught = gallery.iter().all(BugResult::caught);
         Self { profile, starts, within, caught, bugs: gallery.iter().map(Entry::new).collect() }
     }
 }
 
 impl Entry {
-    fn new(verdict: &Verdict) -> Self {
-        let Verdict { exhibit, shown, found } = verdict;
+    fn new(verdict: &BugResult) -> Self {
+        let BugResult { exhibit, shown, found } = verdict;
         let hunt = |found: &Found| Hunt {
             seed: found.start.to_string(),
             seeds: found.seeds,
@@ -183,7 +183,7 @@ impl Entry {
             bug: exhibit.name,
             breaks: exhibit.breaks.name(),
             caught: verdict.caught(),
-            script: Script {
+            script: ScriptedRun {
                 path: exhibit.path(),
                 caught: shown.caught,
                 by: shown.by.clone(),

@@ -43,7 +43,7 @@ pub struct Shown {
 
 /// The results of a bug.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Verdict {
+pub struct BugResult {
     /// The bug.
     pub exhibit: Exhibit,
     /// The result of its script.
@@ -52,7 +52,7 @@ pub struct Verdict {
     pub found: Vec<Found>,
 }
 
-impl Verdict {
+impl BugResult {
     /// Whether the script and at least half of the hunts caught the bug.
     pub fn caught(&self) -> bool {
         self.shown.caught && (self.found.is_empty() || self.median_seeds().is_some())
@@ -63,7 +63,7 @@ impl Verdict {
         self.median(|found| found.seeds)
     }
 
-    /// The median simulated time, like [`Verdict::median_seeds`].
+    /// The median simulated time, like [`BugResult::median_seeds`].
     pub fn median_simulated(&self) -> Option<Duration> {
         self.median(|found| found.simulated)
     }

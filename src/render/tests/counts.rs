@@ -7,7 +7,7 @@ use squall_judges::report::Flooded;
 
 #[test]
 fn clients_are_unserved_from_the_first_operation_after_a_success() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     // Served in time: 100 ms, below the threshold of 150 ms.
     s.ms(100).invokes(1, 1).ms(200).done(1, 1);
     // Nobody asks until 500 ms; then nobody is served until 700 ms.
@@ -113,12 +113,12 @@ fn transfers_and_changes_are_counted_by_what_became_of_them() {
     );
 }
 
-fn sends(s: &mut Script, from: Address, to: Address, call: u64) {
+fn sends(s: &mut RecordBuilder, from: Address, to: Address, call: u64) {
     let (kind, term) = (FIRST_CLIENT_KIND, Term::ZERO);
     s.event(from, Body::Sent { to, kind, call: CallId(call), bytes: 40, hash: 1, term, grants_vote: false });
 }
 
-fn arrives(s: &mut Script, from: Address, to: Address, call: u64) {
+fn arrives(s: &mut RecordBuilder, from: Address, to: Address, call: u64) {
     s.event(to, Body::Delivered { from, kind: FIRST_CLIENT_KIND, call: CallId(call), bytes: 40, hash: 1 });
 }
 

@@ -169,7 +169,7 @@ fn the_table_of_faults_fits_a_narrow_terminal() {
         faults: actions.into_iter().enumerate().map(|(place, action)| fault(place, action)).collect(),
         ..plan(9)
     };
-    let mut s = Script::of(9);
+    let mut s = RecordBuilder::of(9);
     let kinds = [ActionKind::Corrupt, ActionKind::Replace, ActionKind::Slow];
     for (place, action) in (0..).zip(kinds) {
         let source = FaultSource::Fault(place);

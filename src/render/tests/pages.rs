@@ -9,7 +9,7 @@ fn name(kind: u8) -> String {
     format!("kind {kind}")
 }
 
-fn drawn(s: &Script, end: Time) -> Report {
+fn drawn(s: &RecordBuilder, end: Time) -> Report {
     let timeline = Some(s.play(Timeline::new(&plan(3))).all(end));
     let mut report = report(s, 3, end);
     report.timeline = timeline;
@@ -90,7 +90,7 @@ fn operations_are_counted_once_whenever_they_end() {
 
 #[test]
 fn pages_are_well_formed_and_fetch_nothing() {
-    for s in [leader_lost(), two_leaders(), Script::of(3)] {
+    for s in [leader_lost(), two_leaders(), RecordBuilder::of(3)] {
         for report in [drawn(&s, at(2000)), report(&s, 3, at(2000))] {
             let page = html::render(&report, &name, &Links::default(), None);
             is_well_formed(&page);
@@ -146,7 +146,7 @@ fn much_hit(name: &str, source: FaultSource, number: u64) -> Vec<squall_judges::
 /// room for about ten bytes per election or fault.
 #[test]
 fn a_flood_of_events_makes_a_page_of_bounded_size_that_says_what_it_leaves_out() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     for millis in 1..10_000 {
         s.ms(millis).wakes(1).event(NodeId(1), Body::Paused).event(NodeId(2), Body::Paused);
         s.ms(millis).wakes(1).event(NodeId(2), Body::Resumed);

@@ -3,7 +3,7 @@
 use super::*;
 
 /// From and length of each span but the first, in milliseconds.
-fn spans(s: &Script, voters: u32) -> Vec<(u64, u64)> {
+fn spans(s: &RecordBuilder, voters: u32) -> Vec<(u64, u64)> {
     let elections = measured(s, voters).elections(at(2000));
     assert_eq!(elections[0].from, Time::ZERO);
     let millis = |nanos: u64| nanos / 1_000_000;
@@ -52,12 +52,12 @@ fn a_span_is_taken_apart_into_its_phases() {
 
 #[test]
 fn a_run_in_which_nothing_happens_is_one_span() {
-    let elections = measured(&Script::of(3), 3).elections(at(2000));
+    let elections = measured(&RecordBuilder::of(3), 3).elections(at(2000));
     assert_eq!(elections.len(), 1);
     assert_eq!((elections[0].from, elections[0].vacant), (Time::ZERO, ms(2000)));
     assert_eq!((elections[0].detect, elections[0].elect, elections[0].leader), (None, None, None));
-    assert_eq!(measured(&Script::of(3), 3).elections(Time::ZERO), []);
-    assert_eq!(report(&Script::of(3), 3, Time::ZERO).leader_availability(), None);
+    assert_eq!(measured(&RecordBuilder::of(3), 3).elections(Time::ZERO), []);
+    assert_eq!(report(&RecordBuilder::of(3), 3, Time::ZERO).leader_availability(), None);
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn a_candidacy_at_the_instant_of_the_loss_belongs_to_the_span() {
 /// n2 campaigns in term 1 and n3 in term 2, both before n2 leads; n3 then leads after all.
 #[test]
 fn a_candidacy_that_outlasts_its_span_belongs_to_the_next_and_split_no_vote() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(180).wakes(2).campaigns(2, 1);
     s.ms(190).wakes(3).campaigns(3, 2);
     s.ms(195).leads(2, 1);
@@ -147,7 +147,7 @@ fn a_leader_of_a_later_term_that_reaches_nobody_leaves_none() {
 
 #[test]
 fn a_frame_from_before_the_election_announces_nothing() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(90).wakes(1).campaigns(1, 1).sends(1, 2, 1).sends(1, 3, 1);
     s.ms(100).wakes(1).leads(1, 1).ms(105).receives(2, 1).receives(3, 1);
     assert_eq!(measured(&s, 3).elections(at(2000))[0].announce, None);
@@ -159,7 +159,7 @@ fn a_frame_from_before_the_election_announces_nothing() {
 /// that.
 #[test]
 fn a_heartbeat_that_is_refused_announces_nothing() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(90).wakes(1).campaigns(1, 1).ms(100).wakes(1).sends(1, 2, 1).sends(1, 3, 1).leads(1, 1);
     s.ms(101).wakes(3).campaigns(3, 2).ms(102).receives(2, 1).ms(103).receives(3, 1);
     assert_eq!(measured(&s, 3).elections(at(2000))[0].announce, None);
@@ -167,7 +167,7 @@ fn a_heartbeat_that_is_refused_announces_nothing() {
 
 #[test]
 fn who_cannot_be_reached_is_not_waited_for() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(90).wakes(1).campaigns(1, 1).ms(100).wakes(1).sends(1, 2, 1).leads(1, 1).ms(102).receives(2, 1);
     let mut cut = s.clone();
     cut.ms(120).cuts(1, 3).ms(130).wakes(1);
@@ -182,7 +182,7 @@ fn who_cannot_be_reached_is_not_waited_for() {
 /// n3 is reachable and hears nothing: as a spare it need not, as a learner it has to.
 #[test]
 fn only_members_are_waited_for() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(90).wakes(1).campaigns(1, 1).ms(100).wakes(1).sends(1, 2, 1).leads(1, 1).ms(102).receives(2, 1);
     s.ms(500).wakes(1);
     let announced = |learners, spares| {
@@ -196,7 +196,7 @@ fn only_members_are_waited_for() {
 
 #[test]
 fn a_single_voter_has_nobody_to_tell() {
-    let mut s = Script::of(1);
+    let mut s = RecordBuilder::of(1);
     s.ms(90).wakes(1).campaigns(1, 1).leads(1, 1);
     let elections = measured(&s, 1).elections(at(2000));
     assert_eq!((elections[0].vacant, elections[0].announce), (ms(90), Some(ms(0))));

@@ -22,7 +22,7 @@ fn doing(actions: impl IntoIterator<Item = Action>) -> Plan {
 }
 
 /// n1 leads from 100 ms on; the faults hit all its links, or all nodes, at 500 ms and end at 900 ms.
-fn hit(places: std::ops::Range<u32>) -> Script {
+fn hit(places: std::ops::Range<u32>) -> RecordBuilder {
     let mut s = led();
     for (time, begins) in [(500, true), (900, false)] {
         for place in places.clone() {

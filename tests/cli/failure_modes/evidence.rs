@@ -123,11 +123,11 @@ fn an_expectation_that_no_run_can_test_is_named() {
 fn a_few_harmless_runs_settle_no_row_if_clients_are_tied_to_a_node() {
     for (groups, is_in_doubt) in [("", false), (r#"groups: [(name: "app", nodes: [1, 2, 3])],"#, true)] {
         let cluster = Cluster::new("voters: 3", GOAL).edited("count: 4,", &format!("count: 4, {groups}"));
-        let testbed = cluster.testbed();
-        let seed = |round| cluster.seed_of("follower-slow-disk") + round * testbed.seeds_per_round();
+        let under_test = cluster.under_test();
+        let seed = |round| cluster.seed_of("follower-slow-disk") + round * under_test.seeds_per_round();
         let runs: Vec<_> =
-            (0..12).map(seed).map(|seed| (seed, SeedRun::full(&testbed, seed).observation)).collect();
-        let next = Table { runs, ..Table::default() }.next_runs(&testbed, 0);
+            (0..12).map(seed).map(|seed| (seed, SeedRun::full(&under_test, seed).observation)).collect();
+        let next = Table { runs, ..Table::default() }.next_runs(&under_test, 0);
         assert_eq!(next.iter().any(|request| request.seed == seed(12)), is_in_doubt);
     }
 }

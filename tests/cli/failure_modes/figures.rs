@@ -75,8 +75,9 @@ fn cluster_with_timers(seconds: u64, client_timeout: &str, goal: &str) -> Cluste
 #[test]
 fn no_timer_raises_the_loss_that_an_availability_allows() {
     for (seconds, client_timeout) in [(1, "1s"), (1, "12s"), (5, "1s"), (30, "40s")] {
-        let testbed = cluster_with_timers(seconds, client_timeout, "Availability(at_least: 0.8)").testbed();
-        assert_eq!(testbed.goal.error_budget(testbed.schedule).unwrap().per_run_ns, 4_000_000_000);
+        let under_test =
+            cluster_with_timers(seconds, client_timeout, "Availability(at_least: 0.8)").under_test();
+        assert_eq!(under_test.goal.error_budget(under_test.schedule).unwrap().per_run_ns, 4_000_000_000);
     }
 }
 
@@ -154,7 +155,8 @@ fn disks_and_links_are_as_slow_with_any_timers() {
     );
     for row in ["leader-slow-disk", "leader-busy-disk", "follower-slow-disk", "all-slow-disks", "slow-links"]
     {
-        let [one, other] = [&short, &usual].map(|cluster| cluster.testbed().draw(cluster.seed_of(row)).plan);
+        let [one, other] =
+            [&short, &usual].map(|cluster| cluster.under_test().draw(cluster.seed_of(row)).plan);
         assert_eq!(one.faults[0].action, other.faults[0].action);
     }
 

@@ -30,15 +30,15 @@ fn reasons(difference: &Value) -> String {
 fn shorter_timers_get_no_shorter_stalls_and_a_slower_processor_no_smaller_flood() {
     let cluster =
         || Cluster::case("store").edited("voters: 3", r#"voters: 3, host: (cost_per_frame: "1ms")"#);
-    let old = cluster().testbed();
+    let old = cluster().under_test();
     let new = cluster()
         .edited(TIMERS, r#""10ms", election_timeout: ("40ms", "80ms")"#)
         .edited(r#"frame: "1ms""#, r#"frame: "2ms""#)
-        .testbed();
+        .under_test();
 
     let [old, new] = [old.with_faults_covering(&new), new.with_faults_covering(&old)];
     for seed in 0..2_000 {
-        let [old, new] = [&old, &new].map(|testbed| testbed.draw(seed).plan);
+        let [old, new] = [&old, &new].map(|under_test| under_test.draw(seed).plan);
         assert_eq!(
             (old.faults, old.expectations, old.duration),
             (new.faults, new.expectations, new.duration)

@@ -18,7 +18,7 @@ mod whole_file;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::{Excuses, Row, RowId, SeedRun, Table, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, Row, RowId, SeedRun, Table};
 use std::fs;
 use std::process::Output;
 
@@ -60,27 +60,27 @@ impl Cluster {
         format!("--accept={}", Vec::from_iter(RowId::all().map(|row| row.name())).join(","))
     }
 
-    fn testbed(&self) -> Testbed {
+    fn under_test(&self) -> ClusterUnderTest {
         let text = fs::read_to_string(&self.file).expect("a scenario");
-        Testbed::new(&crate::common::plan(&text), &text, None)
+        ClusterUnderTest::new(&crate::common::plan(&text), &text, None)
     }
 
     /// The flag for the seeds that make each test this many times.
     fn rounds(&self, count: u64) -> String {
-        format!("--seeds=0..{}", count * self.testbed().seeds_per_round())
+        format!("--seeds=0..{}", count * self.under_test().seeds_per_round())
     }
 
     /// The first seed of a row.
     fn seed_of(&self, row: &str) -> u64 {
-        self.testbed().tests_of(RowId::named(row).expect("a row"))[0]
+        self.under_test().tests_of(RowId::named(row).expect("a row"))[0]
     }
 
     /// One row with this many runs of its first test.
     fn row(&self, name: &str, count: u64) -> Row {
-        let (testbed, first) = (self.testbed(), self.seed_of(name));
-        let seeds = (0..count).map(|round| first + round * testbed.seeds_per_round());
-        let runs: Vec<_> = seeds.map(|seed| (seed, SeedRun::full(&testbed, seed).observation)).collect();
-        Table { runs, ..Table::default() }.rows(&testbed, &Excuses::default()).remove(0)
+        let (under_test, first) = (self.under_test(), self.seed_of(name));
+        let seeds = (0..count).map(|round| first + round * under_test.seeds_per_round());
+        let runs: Vec<_> = seeds.map(|seed| (seed, SeedRun::full(&under_test, seed).observation)).collect();
+        Table { runs, ..Table::default() }.rows(&under_test, &Excuses::default()).remove(0)
     }
 
     /// What it prints, on one line.

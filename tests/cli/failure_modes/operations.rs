@@ -2,7 +2,7 @@
 
 use super::super::{exits, squall, stderr};
 use super::{Cluster, GOAL, items, named, parsed};
-use squall_fuzzer::failure_modes::{Demand, Family, RowId, Standing};
+use squall_fuzzer::failure_modes::{Demand, Family, RowId, RowStatus};
 use squall_language::scenario;
 
 const CLEANUP: &str = r#"(on: Stays(Down, "3s"), while: Voter, do: Remove(EventNode), automation: true)"#;
@@ -37,7 +37,7 @@ fn a_sound_cluster_of_each_system_completes_each_operation() {
         let cluster = like(&format!("{system} voters: 3, raft: (snapshot_every: 100000)"), "");
         for row in operations() {
             let row = cluster.row(row.name(), ROUNDS);
-            assert_eq!(row.standing, Standing::Passes, "{system} {}: {:?}", row.id, row.reason);
+            assert_eq!(row.standing, RowStatus::Passes, "{system} {}: {:?}", row.id, row.reason);
         }
     }
 }
@@ -50,10 +50,11 @@ fn the_run_of_each_operation_can_be_saved_as_a_scenario() {
             between: [(sites: ("a", "b"), latency: "9ms")]),
         clients: (count: 3, groups: [(name: "app", nodes: [1, 3])]), storm: [{CLEANUP}]"#
     ));
-    let testbed = cluster.testbed();
+    let under_test = cluster.under_test();
     for row in operations() {
         for round in 0..ROUNDS {
-            let plan = testbed.draw(testbed.tests_of(row)[0] + round * testbed.seeds_per_round()).plan;
+            let plan =
+                under_test.draw(under_test.tests_of(row)[0] + round * under_test.seeds_per_round()).plan;
             let text = scenario::write(&plan);
             let (read, _) = scenario::read(&text).unwrap_or_else(|errors| panic!("{errors}\n{text}"));
             assert_eq!(scenario::write(&read), text);
@@ -80,7 +81,7 @@ fn the_operator_heeds_witnesses_and_learners() {
         ("like: Tikv, voters: 3, nodes: [(node: 2, witness: true)]", "member-replaced"),
         ("like: Etcd, voters: 3, learners: 1", "member-rebuilt"),
     ] {
-        assert_eq!(like(cluster, "").row(row, 8).standing, Standing::Passes, "{cluster}");
+        assert_eq!(like(cluster, "").row(row, 8).standing, RowStatus::Passes, "{cluster}");
     }
 }
 
@@ -178,9 +179,9 @@ fn the_plan_relaxes_all_rules_of_a_probe_and_calls_no_member_slower_that_never_c
 
 #[test]
 fn a_single_voter_has_rows_for_its_disk_but_none_for_operations() {
-    let testbed = like("voters: 1", "").testbed();
-    assert!(testbed.can_test(RowId::named("leader-slow-disk").unwrap()));
-    assert!(!operations().any(|row| testbed.can_test(row)));
+    let under_test = like("voters: 1", "").under_test();
+    assert!(under_test.can_test(RowId::named("leader-slow-disk").unwrap()));
+    assert!(!operations().any(|row| under_test.can_test(row)));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use super::super::{exits, printed_until, squall, stderr, stdout};
 use super::{Cluster, GOAL, PRE_VOTE, items, named, parsed};
 use crate::common::some_of;
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::ClusterUnderTest;
 use std::fs;
 
 const TWO_ROUNDS: &[&str] = &["--seeds", "0..58"];
@@ -190,7 +190,7 @@ fn patient_clients_get_no_longer_run_to_meet_an_availability() {
             r#"(format: 1, name: "s", duration: "10s", cluster: (voters: 3), expect: [Availability(at_least: 0.8)],
                 clients: (count: 1, arrival: OpenLoop(rate: 10), timeout: "{timeout}"))"#
         );
-        Testbed::new(&squall_language::scenario::read(&text).unwrap().0, &text, None)
+        ClusterUnderTest::new(&squall_language::scenario::read(&text).unwrap().0, &text, None)
     });
     assert!(patient.plan.duration > original.plan.duration);
     assert_eq!(original.schedule_for_variant(patient.schedule), original.schedule);

@@ -35,8 +35,8 @@ fn a_member_that_gains_slowly_is_on_its_way() {
         r#"cluster: (voters: 3, raft: (pre_vote: true, max_inflight: 1, max_batch_bytes: 1), disk: (flush: "0s")),
         network: (default: (latency: "20ms")), clients: (count: 2, arrival: OpenLoop(rate: 18), mix: (put: 1.0))"#,
     );
-    let testbed = cluster.testbed();
-    let run = SeedRun::full(&testbed, cluster.seed_of("follower-crash"));
+    let under_test = cluster.under_test();
+    let run = SeedRun::full(&under_test, cluster.seed_of("follower-crash"));
     let laggards = Run::new(&run.plan).judge().report().laggards;
     assert!(!laggards.is_empty() && !run.observation.failed(), "{:?}", run.observation);
 }
@@ -100,7 +100,7 @@ fn a_cluster_that_recovers_too_late_fails_but_is_not_said_to_stay_down() {
 #[test]
 fn a_run_that_ends_early_counts_the_operations_that_were_open_at_the_end_of_its_schedule() {
     // With this seed, service stops within the clients' timeout of that end.
-    let run = SeedRun::full(&Cluster::case("late-collapse").testbed(), 45_847);
+    let run = SeedRun::full(&Cluster::case("late-collapse").under_test(), 45_847);
     let whole = Run::new(&run.plan).judge().assess();
 
     assert_eq!(whole.verdict, RunVerdict::Expectation);

@@ -90,8 +90,8 @@ fn reads_that_a_quorum_confirms_are_current_and_cost_few_runs() {
 #[test]
 fn faults_that_only_a_script_has_waive_nothing_in_the_table() {
     let faults = r#"faults: [(at: "3s", for: "1s", do: Forge(to: All, rate: 100)), (at: "5s", do: Campaign(Follower(1)))]"#;
-    let testbed = Cluster::new(&format!("voters: 3, {LEASES}"), faults).testbed();
-    for run in (0..testbed.seeds_per_round()).map(|seed| SeedRun::full(&testbed, seed)) {
+    let under_test = Cluster::new(&format!("voters: 3, {LEASES}"), faults).under_test();
+    for run in (0..under_test.seeds_per_round()).map(|seed| SeedRun::full(&under_test, seed)) {
         assert_eq!(
             run.assessment.waivers.is_empty(),
             run.plan.requests().is_empty(),

@@ -130,14 +130,14 @@ fn only_counts_no_failure_of_a_row_that_it_leaves_out() {
 #[test]
 #[ignore = "slow"]
 fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
-    let testbeds = ["0.999", "0.993", "0.98"].map(|share| {
+    let clusters = ["0.999", "0.993", "0.98"].map(|share| {
         let cluster = Cluster::case("ten-minute-goal").edited("rate: 100", "rate: 10").edited("10m", "5m");
-        cluster.edited("0.999", share).testbed()
+        cluster.edited("0.999", share).under_test()
     });
 
     let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
-    for seed in 0..testbeds[0].seeds_per_round() {
-        let runs = testbeds.each_ref().map(|testbed| SeedRun::full(testbed, seed));
+    for seed in 0..clusters[0].seeds_per_round() {
+        let runs = clusters.each_ref().map(|under_test| SeedRun::full(under_test, seed));
 
         // The runs differ only in their expectations, so one whole run judges them all.
         let expectations = runs.iter().flat_map(|run| run.plan.expectations.clone()).collect();
@@ -165,9 +165,9 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
         r#"cluster: (voters: 3), network: (clients: (loss: 0.04)),
         clients: (count: 2, arrival: ClosedLoop(think: "200ms"), timeout: "2s")"#,
     );
-    let testbed = cluster.testbed();
+    let under_test = cluster.under_test();
     let runs =
-        Vec::from_iter((0..40).map(|round| SeedRun::full(&testbed, round * testbed.seeds_per_round())));
+        Vec::from_iter((0..40).map(|round| SeedRun::full(&under_test, round * under_test.seeds_per_round())));
     assert!(runs.iter().any(|run| run.observation.failed()));
     for run in runs {
         assert_eq!(run.assessment.verdict, squall::Run::new(&run.plan).judge().assess().verdict);
@@ -189,13 +189,13 @@ fn thin_runs_only_add_to_a_pass() {
     let saved = crate::common::plan(&fs::read_to_string(crash["file"].as_str().unwrap()).unwrap());
     let arrival =
         |plan: squall_core::plan::Plan| plan.clients.map(|clients| (clients.count, clients.arrival));
-    assert_eq!(arrival(saved), arrival(cluster.testbed().plan), "the saved run has the full load");
+    assert_eq!(arrival(saved), arrival(cluster.under_test().plan), "the saved run has the full load");
 }
 
 #[test]
 fn a_load_near_the_capacity_is_never_thinned() {
     for (cost, is_thinned) in [("1us", true), ("200us", false)] {
         let cluster = Cluster::new(&format!(r#"{CHECK_QUORUM}, host: (cost_per_frame: "{cost}")"#), GOAL);
-        assert_eq!(cluster.edited("rate: 10", "rate: 300").testbed().thinning().is_some(), is_thinned);
+        assert_eq!(cluster.edited("rate: 10", "rate: 300").under_test().thinning().is_some(), is_thinned);
     }
 }

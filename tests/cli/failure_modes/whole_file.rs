@@ -23,12 +23,12 @@ fn a_fault_that_lasts_for_the_whole_run_is_in_every_row() {
 fn a_voter_that_is_always_down_weakens_the_layout_and_owes_nothing() {
     let cluster = Cluster::new(CHECK_QUORUM, &format!(r#"faults: [(at: "0s", do: Crash(5))], {GOAL}"#));
     assert_eq!(
-        cluster.testbed().layout.words(),
+        cluster.under_test().layout.words(),
         "5 voters (n5 always away); it tolerates the loss of any 1 voter."
     );
     for (time, is_standing) in [("1ms", true), ("149ms", true), ("150ms", false)] {
         let later = Cluster::new(CHECK_QUORUM, &format!(r#"faults: [(at: "{time}", do: Crash(5))]"#));
-        assert_eq!(later.testbed().layout == cluster.testbed().layout, is_standing, "{time}");
+        assert_eq!(later.under_test().layout == cluster.under_test().layout, is_standing, "{time}");
     }
     for row in ["no-fault", "leader-crash", "rolling-restart"] {
         assert_eq!(cluster.row(row, 2).verdict(), RunVerdict::Pass, "{row}");
@@ -51,7 +51,7 @@ fn a_further_fault_does_not_take_the_goal_away_and_no_goal_left_gives_no_pass() 
 fn scripted_requests_get_a_table_at_once_and_no_pass() {
     let clients = r#"clients: (count: 1, arrival: Scripted, requests: [(at: "2s", node: 1, do: Put)])"#;
     let cluster = Cluster::of(&format!("cluster: (voters: 3), {clients}, {GOAL}"));
-    assert!(cluster.testbed().plan.duration.as_secs_f64() < 60.0);
+    assert!(cluster.under_test().plan.duration.as_secs_f64() < 60.0);
     exits(&cluster.fuzz(&[DEAF]), 4);
 }
 
@@ -87,9 +87,9 @@ fn a_learner_is_named_as_not_tested() {
 #[test]
 fn the_rolling_restart_takes_the_nodes_in_any_order() {
     let cluster = Cluster::new("voters: 3", "");
-    let (testbed, first) = (cluster.testbed(), cluster.seed_of("rolling-restart"));
+    let (under_test, first) = (cluster.under_test(), cluster.seed_of("rolling-restart"));
     let order = |round| {
-        let faults = testbed.draw(first + round * testbed.seeds_per_round()).plan.faults;
+        let faults = under_test.draw(first + round * under_test.seeds_per_round()).plan.faults;
         format!("{:?}", Vec::from_iter(faults.iter().map(|fault| &fault.action)))
     };
     assert_eq!(BTreeSet::from_iter((0..60).map(order)).len(), 6);
@@ -98,8 +98,8 @@ fn the_rolling_restart_takes_the_nodes_in_any_order() {
 #[test]
 fn a_weakness_states_the_length_of_a_short_fault_as_it_was() {
     let cluster = Cluster::new("voters: 3", r#"expect: [Downtime(at_most: "1ms")]"#);
-    let seed = cluster.seed_of("leader-crash") + cluster.testbed().seeds_per_round() * 5;
-    let fault = cluster.testbed().draw(seed).plan.faults.remove(0);
+    let seed = cluster.seed_of("leader-crash") + cluster.under_test().seeds_per_round() * 5;
+    let fault = cluster.under_test().draw(seed).plan.faults.remove(0);
     let (squall_core::plan::Start::At(start), squall_core::plan::End::Until(end)) = (fault.start, fault.end)
     else {
         panic!("{fault:?}")
@@ -114,8 +114,10 @@ fn a_weakness_states_the_length_of_a_short_fault_as_it_was() {
 fn the_first_leader_is_any_of_its_equals_and_the_groups_come_in_any_order() {
     let drawn = |cluster: &str, groups: &str| {
         let cluster = Cluster::new(cluster, "").edited("count: 4", &format!("count: 4, groups: [{groups}]"));
-        let (testbed, first) = (cluster.testbed(), cluster.seed_of("leader-suspended"));
-        Vec::from_iter((0..40).map(|round| testbed.draw(first + round * testbed.seeds_per_round()).plan))
+        let (under_test, first) = (cluster.under_test(), cluster.seed_of("leader-suspended"));
+        Vec::from_iter(
+            (0..40).map(|round| under_test.draw(first + round * under_test.seeds_per_round()).plan),
+        )
     };
     let leaders = |cluster, groups| {
         BTreeSet::from_iter(drawn(cluster, groups).iter().map(|plan| plan.cluster.first_leader.unwrap().0))

@@ -68,10 +68,10 @@ fn every_script_runs_as_written() {
             let run = || {
                 if std::env::var_os("UPDATE").is_some() {
                     let script = std::fs::read_to_string(path).expect("a script");
-                    let told = goldenscript::generate(&mut Script::new(), &script).expect("it runs");
+                    let told = goldenscript::generate(&mut ScriptRunner::new(), &script).expect("it runs");
                     std::fs::write(path, told).expect("written");
                 }
-                goldenscript::run(&mut Script::new(), path).expect("it runs");
+                goldenscript::run(&mut ScriptRunner::new(), path).expect("it runs");
             };
             catch_unwind(AssertUnwindSafe(run)).is_err()
         })
@@ -97,11 +97,11 @@ fn scripts() -> BTreeSet<PathBuf> {
         .collect()
 }
 
-struct Script(Cluster);
+struct ScriptRunner(Cluster);
 
 type Output = Result<String, Box<dyn Error>>;
 
-impl goldenscript::Runner for Script {
+impl goldenscript::Runner for ScriptRunner {
     type Command = Command;
 
     fn run(&mut self, command: &Command, _: &Context) -> Output {
@@ -139,7 +139,7 @@ impl goldenscript::Runner for Script {
     }
 }
 
-impl Script {
+impl ScriptRunner {
     fn new() -> Self {
         Self(Cluster::new(3, 1, options(), None))
     }

@@ -53,7 +53,7 @@ mod model;
 mod one_vote;
 mod operations;
 mod own_rules;
-pub mod script;
+pub mod record_builder;
 mod snapshots;
 mod steps;
 mod term_and_vote;

@@ -3,7 +3,7 @@
 //! has to notice.
 
 use super::Property;
-use super::script::Script;
+use super::record_builder::RecordBuilder;
 use crate::ids::{Index, NodeId, OperationId};
 use crate::replica::Role;
 use crate::rng::{Stream, below};
@@ -64,7 +64,7 @@ struct Peer {
 }
 
 struct Model {
-    script: Script,
+    script: RecordBuilder,
     peers: Vec<Peer>,
     mail: Vec<Mail>,
     stream: Stream,
@@ -75,7 +75,7 @@ struct Model {
 impl Model {
     fn new(peers: usize, seed: u64, mistake: Mistake) -> Self {
         Self {
-            script: Script::of(peers as u32),
+            script: RecordBuilder::of(peers as u32),
             peers: vec![Peer { up: true, ..Peer::default() }; peers],
             mail: Vec::new(),
             stream: Stream::new(seed, "model", peers as u64, 0),
@@ -362,7 +362,7 @@ fn term_at(log: &[(u64, String)], index: usize) -> u64 {
 }
 
 /// The script of one run.
-fn run(peers: usize, seed: u64, mistake: Mistake) -> Script {
+fn run(peers: usize, seed: u64, mistake: Mistake) -> RecordBuilder {
     let mut model = Model::new(peers, seed, mistake);
     for time in 1..4_000 {
         model.step(time);

@@ -19,14 +19,14 @@ mod snapshots;
 mod term_and_vote;
 
 use super::Property::*;
-use super::script::Script;
+use super::record_builder::RecordBuilder;
 use super::{Checkers, Verdict};
 use crate::ids::{Address, CallId, ClientId, Index, NodeId, NodeSet, Term};
 use crate::trace::{ActionKind, Body, Denial, FIRST_CLIENT_KIND, FaultSource, MembersPart, Rejection};
 
 /// Three nodes. n1 leads term 1 with one entry, which is committed everywhere.
-fn settled() -> Script {
-    let mut s = Script::of(3);
+fn settled() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(10).wakes(1).writes(1, 1, Some(1)).flushes(1).campaigns(1, 1).sends(1, 2, 1).sends(1, 3, 1);
     for node in [2, 3] {
         s.ms(11).receives(node, 1).writes(node, 1, Some(1)).follows(node, 1, None);
@@ -41,7 +41,7 @@ fn settled() -> Script {
 }
 
 /// A node is elected properly: its vote is durable, and another node has voted for it.
-fn elect(s: &mut Script, node: u32, voter: u32, term: u64) {
+fn elect(s: &mut RecordBuilder, node: u32, voter: u32, term: u64) {
     s.wakes(node).writes(node, term, Some(node)).flushes(node).campaigns(node, term);
     s.wakes(voter).writes(voter, term, Some(node)).follows(voter, term, None).flushes(voter);
     s.grants(voter, node, term).receives(node, voter).leads(node, term);
@@ -64,7 +64,7 @@ fn a_settled_cluster_is_innocent() {
 }
 
 /// A message of this kind arrives at n1, followed by the record `then`.
-fn arrives(s: &mut Script, from: Address, kind: u8, then: Option<Body>) {
+fn arrives(s: &mut RecordBuilder, from: Address, kind: u8, then: Option<Body>) {
     s.ms(19).wakes(3).sends(3, 2, 1);
     s.ms(20).event(NodeId(1), Body::Delivered { from, kind, call: CallId(1), bytes: 40, hash: 1 });
     if let Some(body) = then {
@@ -112,7 +112,7 @@ fn a_forbidden_message_accepted_at_the_very_end_is_noticed() {
 
 #[test]
 fn nothing_examined_is_vacuous_not_held() {
-    for check in Script::of(3).verdicts() {
+    for check in RecordBuilder::of(3).verdicts() {
         assert_eq!(check.verdict, Verdict::Vacuous, "{}", check.name);
         assert_eq!(check.examined(), 0);
     }
@@ -120,7 +120,7 @@ fn nothing_examined_is_vacuous_not_held() {
 
 #[test]
 fn the_first_violation_is_kept_in_full_and_the_others_are_counted() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(5).wakes(1).leads(1, 4).wakes(2).leads(2, 4);
     let record = s.records().last().map(|record| record.id);
     s.ms(6).wakes(3).leads(3, 4);

@@ -74,7 +74,7 @@ fn exhaustive<S: Copy + Ord>(
 }
 
 /// A step in a generated history: the process that acts, and random words.
-type Step = (u64, [u8; 4]);
+type DrawnMove = (u64, [u8; 4]);
 
 /// An operation under way, with its answer if it has taken effect.
 type UnderWay = (Request, u64, Option<Answer>);
@@ -98,7 +98,7 @@ fn usual_options(lies: bool, distinct: bool) -> Options {
 }
 
 /// A generated history of a register that initially holds `state`.
-fn generated_history(steps: &[Step], mut state: State, options: Options) -> Vec<Operation> {
+fn generated_history(steps: &[DrawnMove], mut state: State, options: Options) -> Vec<Operation> {
     let Options { lies, distinct, counts, is_terse } = options;
     let mut version = 0;
     let mut under_way: BTreeMap<u64, UnderWay> = BTreeMap::new();
@@ -156,7 +156,7 @@ fn generated_history(steps: &[Step], mut state: State, options: Options) -> Vec<
     operations
 }
 
-fn steps(most: usize) -> impl Strategy<Value = Vec<Step>> {
+fn steps(most: usize) -> impl Strategy<Value = Vec<DrawnMove>> {
     proptest::collection::vec((0_u64..4, any::<[u8; 4]>()), 0..most)
 }
 

@@ -2,7 +2,7 @@
 //! one.
 
 use super::World;
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use crate::ids::NodeId;
 use crate::plan::Action;
 use crate::replica::HardState;
@@ -14,7 +14,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn schedule_backups(&mut self) {
         for action in self.plan.actions() {
             if let Action::Restore { copy_at, .. } = action {
-                self.schedule_step(*copy_at, Step::Backup);
+                self.schedule_fault_event(*copy_at, FaultEvent::Backup);
             }
         }
     }

@@ -5,7 +5,7 @@
 //! from the plan instead would also change everything that waits for it.
 
 use super::World;
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use super::targets::with_best_log;
 use crate::host::Host;
 use crate::rng::{Stream, below};
@@ -78,7 +78,7 @@ impl<O: Observer> World<'_, O> {
     /// [`World::have_the_best_campaign`].
     pub fn take_away(&mut self, remedy: &Remedy) {
         for fault in self.faults.lift(remedy.lifted) {
-            self.schedule_step(self.now, Step::End(fault));
+            self.schedule_fault_event(self.now, FaultEvent::End(fault));
         }
         if remedy.lossless {
             self.network.lose_nothing();

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 /// the order in which they began; then scripted faults begin, in the order of the plan; then those of storms.
 /// So a storm's faults, written down as a script in the order in which they began, give the same run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Step {
+pub(super) enum FaultEvent {
     /// The fault with this number ends.
     End(u32),
     /// The scripted fault at this place is skipped if it has not begun.
@@ -39,27 +39,27 @@ pub(super) enum Step {
 /// Steps by time.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
-    steps: BTreeSet<(Time, Step)>,
+    steps: BTreeSet<(Time, FaultEvent)>,
 }
 
 impl Agenda {
     /// Adds a step. Returns whether it is the first one at its time.
-    pub(super) fn add(&mut self, time: Time, step: Step) -> bool {
-        let next = self.steps.range((time, Step::End(0))..).next();
+    pub(super) fn add(&mut self, time: Time, step: FaultEvent) -> bool {
+        let next = self.steps.range((time, FaultEvent::End(0))..).next();
         let is_first = next.is_none_or(|(next, _)| *next != time);
         self.steps.insert((time, step));
         is_first
     }
 
     /// Takes the next step at this time, if there is one.
-    pub(super) fn take(&mut self, now: Time) -> Option<Step> {
+    pub(super) fn take(&mut self, now: Time) -> Option<FaultEvent> {
         let (time, _) = self.steps.first()?;
         debug_assert!(*time >= now, "a step was missed");
         if *time == now { self.steps.pop_first().map(|(_, step)| step) } else { None }
     }
 
     /// Removes the steps that are not to be kept.
-    pub(super) fn retain(&mut self, is_kept: impl Fn(&Step) -> bool) {
+    pub(super) fn retain(&mut self, is_kept: impl Fn(&FaultEvent) -> bool) {
         self.steps.retain(|(_, step)| is_kept(step));
     }
 }
@@ -72,14 +72,17 @@ mod tests {
     fn faults_end_before_others_begin_and_each_time_is_new_once() {
         let (one, two) = (Time::from_nanos(1), Time::from_nanos(2));
         let mut agenda = Agenda::default();
-        assert!(agenda.add(two, Step::Start(0)));
-        assert!(!agenda.add(two, Step::End(7)));
-        assert!(!agenda.add(two, Step::End(3)));
-        assert!(agenda.add(one, Step::Storm(0)));
-        assert!(!agenda.add(two, Step::Settle));
+        assert!(agenda.add(two, FaultEvent::Start(0)));
+        assert!(!agenda.add(two, FaultEvent::End(7)));
+        assert!(!agenda.add(two, FaultEvent::End(3)));
+        assert!(agenda.add(one, FaultEvent::Storm(0)));
+        assert!(!agenda.add(two, FaultEvent::Settle));
         let steps = |agenda: &mut Agenda, now| std::iter::from_fn(|| agenda.take(now)).collect::<Vec<_>>();
-        assert_eq!(steps(&mut agenda, one), [Step::Storm(0)]);
-        assert_eq!(steps(&mut agenda, two), [Step::End(3), Step::End(7), Step::Settle, Step::Start(0)]);
+        assert_eq!(steps(&mut agenda, one), [FaultEvent::Storm(0)]);
+        assert_eq!(
+            steps(&mut agenda, two),
+            [FaultEvent::End(3), FaultEvent::End(7), FaultEvent::Settle, FaultEvent::Start(0)]
+        );
         assert_eq!(agenda.take(two), None);
     }
 }

@@ -1,6 +1,6 @@
 //! The life of a fault: it is bound to its targets when it begins, and undone when it ends.
 
-use super::fault_schedule::{Agenda, Step};
+use super::fault_schedule::{Agenda, FaultEvent};
 use super::lost_disks::Abstention;
 use super::milestones::{EventNodes, Milestones};
 use super::peers::Peers;
@@ -220,20 +220,20 @@ impl<'p, O: Observer> World<'p, O> {
         for (place, fault) in (0..).zip(&self.plan.faults) {
             if let Start::At(at) = fault.start {
                 let at = at + self.faults.scripted[place as usize].late;
-                self.schedule_step(at, Step::Start(place));
+                self.schedule_fault_event(at, FaultEvent::Start(place));
             }
             if let End::Until(until) = fault.end {
-                self.schedule_step(until, Step::GiveUp(place));
+                self.schedule_fault_event(until, FaultEvent::GiveUp(place));
             }
         }
         if let Some(settle) = self.plan.settle {
-            self.schedule_step(settle.from, Step::Settle);
+            self.schedule_fault_event(settle.from, FaultEvent::Settle);
         }
         self.schedule_storms();
         self.schedule_backups();
     }
 
-    pub(super) fn schedule_step(&mut self, time: Time, step: Step) {
+    pub(super) fn schedule_fault_event(&mut self, time: Time, step: FaultEvent) {
         if self.faults.agenda.add(time, step) {
             self.push(time, Event::Faults);
         }
@@ -244,18 +244,18 @@ impl<'p, O: Observer> World<'p, O> {
         self.faults.milestones.acted = None;
         while let Some(step) = self.faults.agenda.take(self.now) {
             match step {
-                Step::End(number) => self.end_fault(number),
-                Step::GiveUp(place) => self.give_up(place),
-                Step::Settle => self.settle(),
-                Step::Stop(node) => self.poll_stopping(node),
-                Step::Stay(place) => self.end_stay(place),
-                Step::Backup => self.back_up(),
-                Step::Start(place) => self.start_scripted(place),
-                Step::Storm(place) => self.start_storm_fault(place),
-                Step::Flap(place) => self.cut_flapping_links(place),
-                Step::Forge(fault, node) => self.forge(fault, node),
-                Step::FailedWrite(fault, node) => self.react_to_failed_write(fault, node),
-                Step::Rejoin(node, awaited) => self.rejoin(node, awaited),
+                FaultEvent::End(number) => self.end_fault(number),
+                FaultEvent::GiveUp(place) => self.give_up(place),
+                FaultEvent::Settle => self.settle(),
+                FaultEvent::Stop(node) => self.poll_stopping(node),
+                FaultEvent::Stay(place) => self.end_stay(place),
+                FaultEvent::Backup => self.back_up(),
+                FaultEvent::Start(place) => self.start_scripted(place),
+                FaultEvent::Storm(place) => self.start_storm_fault(place),
+                FaultEvent::Flap(place) => self.cut_flapping_links(place),
+                FaultEvent::Forge(fault, node) => self.forge(fault, node),
+                FaultEvent::FailedWrite(fault, node) => self.react_to_failed_write(fault, node),
+                FaultEvent::Rejoin(node, awaited) => self.rejoin(node, awaited),
             }
             self.update_peers();
         }
@@ -362,7 +362,7 @@ impl<'p, O: Observer> World<'p, O> {
         }
         self.faults.active.insert(fault, Active { started, source, action, bound, flap });
         if let Some(until) = self.end_before_settling(until) {
-            self.schedule_step(until, Step::End(fault));
+            self.schedule_fault_event(until, FaultEvent::End(fault));
         }
     }
 
@@ -417,7 +417,7 @@ impl<'p, O: Observer> World<'p, O> {
             return; // The run was cut short.
         }
         while let Some(step) = self.faults.agenda.take(self.now) {
-            if let Step::End(fault) = step {
+            if let FaultEvent::End(fault) = step {
                 self.end_fault(fault);
             }
         }
@@ -445,7 +445,7 @@ impl<'p, O: Observer> World<'p, O> {
     pub(super) fn start_waiting_faults(&mut self) {
         while let Some(&place) = self.faults.waiting.iter().find(|place| self.can_stop_waiting(**place)) {
             self.faults.set_state(place, State::Due);
-            self.schedule_step(self.now + INSTANT, Step::Start(place));
+            self.schedule_fault_event(self.now + INSTANT, FaultEvent::Start(place));
         }
     }
 
@@ -475,7 +475,7 @@ impl<'p, O: Observer> World<'p, O> {
     /// Schedules the end of a fault whose milestone is reached, unless the run has settled by then.
     pub(super) fn schedule_end(&mut self, fault: u32) {
         if let Some(at) = self.end_before_settling(Some(self.now + INSTANT)).filter(|at| *at > self.now) {
-            self.schedule_step(at, Step::End(fault));
+            self.schedule_fault_event(at, FaultEvent::End(fault));
         }
     }
 
@@ -485,7 +485,7 @@ impl<'p, O: Observer> World<'p, O> {
         choice.event = event;
         *reached = NonZeroU64::new(self.trace.len()).map(RecordId);
         if let (State::Ahead, Start::When { after, .. }) = (state, self.plan.faults[place as usize].start) {
-            self.schedule_step(self.now + after + late + INSTANT, Step::Start(place));
+            self.schedule_fault_event(self.now + after + late + INSTANT, FaultEvent::Start(place));
         }
     }
 }

@@ -4,7 +4,7 @@
 //! can seal messages with a checksum, but not with a key. When messages come and what they are is drawn from
 //! one stream for each node, whichever fault they belong to.
 
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use super::faults::Active;
 use super::{CLUSTER, World};
 use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet};
@@ -43,7 +43,7 @@ impl<O: Observer> World<'_, O> {
     fn schedule_forgery(&mut self, fault: u32, mean: Duration, node: NodeId) {
         let word = self.forger_stream(node).word();
         let wait = exponential(word, mean).clamp(Duration::from_nanos(1), mean.saturating_mul(20));
-        self.schedule_step(self.now + wait, Step::Forge(fault, node));
+        self.schedule_fault_event(self.now + wait, FaultEvent::Forge(fault, node));
     }
 
     fn forger_stream(&mut self, node: NodeId) -> &mut Stream {

@@ -2,7 +2,7 @@
 //! `replica/operations` has the table of the systems.
 
 use super::World;
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use crate::host::Host;
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::plan::Action;
@@ -52,7 +52,7 @@ impl<O: Observer> World<'_, O> {
                 Rejoining::Demotion { term, noticed_from: self.now + noticed_after }
             }
         };
-        self.schedule_step(self.now + REJOIN_INTERVAL, Step::Rejoin(node, first));
+        self.schedule_fault_event(self.now + REJOIN_INTERVAL, FaultEvent::Rejoin(node, first));
     }
 
     /// Keeps a node from campaigning.
@@ -83,7 +83,7 @@ impl<O: Observer> World<'_, O> {
             None => Some(awaited),
         };
         if let Some(next) = next {
-            self.schedule_step(self.now + REJOIN_INTERVAL, Step::Rejoin(node, next));
+            self.schedule_fault_event(self.now + REJOIN_INTERVAL, FaultEvent::Rejoin(node, next));
         }
     }
 
@@ -182,7 +182,10 @@ impl<O: Observer> World<'_, O> {
 
     /// Looks again after a heartbeat interval. That costs runs without such faults nothing.
     fn watch_failed_writes(&mut self, fault: u32, node: NodeId) {
-        self.schedule_step(self.now + self.plan.cluster.raft.heartbeat, Step::FailedWrite(fault, node));
+        self.schedule_fault_event(
+            self.now + self.plan.cluster.raft.heartbeat,
+            FaultEvent::FailedWrite(fault, node),
+        );
     }
 
     /// Lets a leader give up its role if it could not store a command.

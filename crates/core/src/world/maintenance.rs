@@ -2,7 +2,7 @@
 //! a cluster id on them.
 
 use super::World;
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use super::faults::Faults;
 use super::targets::with_best_log;
 use crate::collections::SharedSort;
@@ -89,7 +89,7 @@ impl<O: Observer> World<'_, O> {
             self.with_host(node.slot(), |host, setup, wire| host.transfer(successor, setup, wire));
             let deadline = self.now + self.plan.machine(node).raft.election_timeout.0;
             self.faults.stopping.push((node, deadline));
-            self.schedule_step(self.now + POLL, Step::Stop(node));
+            self.schedule_fault_event(self.now + POLL, FaultEvent::Stop(node));
         }
     }
 
@@ -115,7 +115,7 @@ impl<O: Observer> World<'_, O> {
         let is_relieved = status.is_none_or(|status| status.leader.is_some_and(|leader| leader != node));
         while let Some(at) = self.faults.stopping.iter().position(|(it, _)| *it == node) {
             if !is_relieved && self.now < self.faults.stopping[at].1 {
-                return self.schedule_step(self.now + POLL, Step::Stop(node));
+                return self.schedule_fault_event(self.now + POLL, FaultEvent::Stop(node));
             }
             self.trace.outside(self.now);
             self.faults.stopping.remove(at);
@@ -133,7 +133,7 @@ impl<O: Observer> World<'_, O> {
         }
         self.with_host(node.slot(), |host, setup, wire| host.order(Order::ShutDown, setup, wire));
         self.faults.closing.push((node, self.now + SHUTDOWN));
-        self.schedule_step(self.now + SHUTDOWN, Step::Stop(node));
+        self.schedule_fault_event(self.now + SHUTDOWN, FaultEvent::Stop(node));
     }
 
     /// Restarts a node at the end of its stop. It waits no longer for a successor, or for its software.

@@ -5,7 +5,7 @@
 //! within the core end. Outside of it everything stays for good as it is at that moment, whatever the plan
 //! says: a node that is down stays down, and a flapping link that is cut stays cut. No more faults begin.
 
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use super::faults::{Active, Bound};
 use super::{World, targets::Links};
 use crate::host::{Host, NodeView};
@@ -30,7 +30,7 @@ impl<O: Observer> World<'_, O> {
     fn settle_for_all(&mut self) {
         assert!(self.faults.active.is_empty(), "all faults end before the run settles");
         self.give_up_unstarted();
-        self.faults.agenda.retain(|step| matches!(step, Step::Rejoin(..)));
+        self.faults.agenda.retain(|step| matches!(step, FaultEvent::Rejoin(..)));
         self.network.settle();
         self.trace.event(self.now, Address::WORLD, None, Body::Settled);
     }
@@ -81,10 +81,10 @@ impl<O: Observer> World<'_, O> {
         let faults = &mut self.faults;
         let stays = |fault: &u32| faults.active.contains_key(fault);
         faults.agenda.retain(|step| match step {
-            Step::Forge(fault, node) | Step::FailedWrite(fault, node) => {
+            FaultEvent::Forge(fault, node) | FaultEvent::FailedWrite(fault, node) => {
                 stays(fault) && !core.contains(*node)
             }
-            Step::Rejoin(..) => true,
+            FaultEvent::Rejoin(..) => true,
             _ => false,
         });
     }

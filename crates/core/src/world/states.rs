@@ -3,7 +3,7 @@
 //! Expectations get them as records. Faults that wait for nodes to stay in a state get a step in the agenda.
 
 use super::World;
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use super::faults::Faults;
 use super::milestones::EventNodes;
 use crate::collections::SortedMap;
@@ -210,7 +210,7 @@ impl<O: Observer> World<'_, O> {
                 stay.due = None;
             } else if stay.due.is_none() {
                 stay.due = Some(self.now + stay.length);
-                self.schedule_step(self.now + stay.length, Step::Stay(place));
+                self.schedule_fault_event(self.now + stay.length, FaultEvent::Stay(place));
             }
         }
         self.states = Some(states);
@@ -266,6 +266,6 @@ impl<O: Observer> World<'_, O> {
         let (event, node, next) = (stay.event, stay.node, self.now + stay.length);
         stay.due = Some(next);
         self.set_off(event, EventNodes::new(node, None));
-        self.schedule_step(next, Step::Stay(place));
+        self.schedule_fault_event(next, FaultEvent::Stay(place));
     }
 }

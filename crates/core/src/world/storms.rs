@@ -7,7 +7,7 @@
 //! need no special case for them. Reports show one row from the first cut to the last.
 
 use super::World;
-use super::fault_schedule::Step;
+use super::fault_schedule::FaultEvent;
 use super::faults::INSTANT;
 use super::milestones::EventNodes;
 use super::targets::{Choice, Hit, Links};
@@ -114,7 +114,7 @@ impl<'p, O: Observer> World<'p, O> {
             faults.stream = fresh.stream;
             let ahead = std::mem::replace(&mut faults.ahead, fresh.ahead);
             let is_memoryless = matches!(storm.every, Distribution::Exponential { .. });
-            self.faults.agenda.retain(|step| *step != Step::Storm(place));
+            self.faults.agenda.retain(|step| *step != FaultEvent::Storm(place));
             if is_memoryless && storm.trigger.is_none() {
                 self.schedule_storm_fault(place, self.now.max(storm.during.0));
             } else {
@@ -162,7 +162,7 @@ impl<'p, O: Observer> World<'p, O> {
         }
         if at < self.plan.storms[place as usize].during.1 {
             faults.ahead.insert(at, (length, Choice { word, event }));
-            self.schedule_step(at, Step::Storm(place));
+            self.schedule_fault_event(at, FaultEvent::Storm(place));
         }
     }
 
@@ -209,7 +209,7 @@ impl<'p, O: Observer> World<'p, O> {
         if flap.is_last(self.now) {
             self.faults.flaps.remove(&number);
         } else {
-            self.schedule_step(flap.next, Step::Flap(number));
+            self.schedule_fault_event(flap.next, FaultEvent::Flap(number));
         }
     }
 }

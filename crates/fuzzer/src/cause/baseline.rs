@@ -34,7 +34,7 @@ const EXPECTED_IF_GONE: u64 = 5;
 /// The known findings of a profile.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Baseline {
+pub struct ProfileBaseline {
     generator: String,
     /// The format of the file.
     known_findings: u32,
@@ -77,7 +77,7 @@ pub struct Known {
 /// What a campaign says about a known finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum KnownStatus {
     /// Some runs had it, and are excused.
     Seen,
     /// Far more runs had it than before, so they are not excused.
@@ -104,7 +104,7 @@ impl Extent {
     }
 }
 
-impl Baseline {
+impl ProfileBaseline {
     /// The findings of a campaign: those of its own baseline that are not gone, and its new `causes`.
     pub fn of(campaign: &Extent, failures: &Failures, causes: &[Cause]) -> Self {
         let counted = |known: Known, runs: Option<&FailedRuns>| Known {
@@ -112,7 +112,7 @@ impl Baseline {
             unguided_runs: runs.map_or(0, |runs| runs.unguided),
             ..known
         };
-        let kept = failures.standings(campaign).into_iter().filter(|it| it.standing != Standing::Gone);
+        let kept = failures.standings(campaign).into_iter().filter(|it| it.standing != KnownStatus::Gone);
         let kept = kept.map(|it| counted(it.known.clone(), it.runs));
         let new = causes.iter().map(|cause| {
             let (name, symptoms) = (cause.signature().to_string(), cause.symptoms.clone());
@@ -175,7 +175,7 @@ impl Baseline {
     }
 
     /// What it means that a campaign had these numbers of all runs, and of unguided ones, with a finding.
-    fn standing(&self, known: &Known, (runs, unguided): (u64, u64), campaign: &Extent) -> Standing {
+    fn standing(&self, known: &Known, (runs, unguided): (u64, u64), campaign: &Extent) -> KnownStatus {
         let then = Interval::of_rate(
             known.unguided_runs.min(self.campaign.unguided_runs),
             self.campaign.unguided_runs,
@@ -186,10 +186,10 @@ impl Baseline {
 
         let is_comparable = self.is_drawn_like(campaign);
         match runs {
-            0 if is_comparable && expected >= EXPECTED_IF_GONE => Standing::Gone,
-            0 => Standing::NotSeen,
-            _ if is_comparable && unguided > 2 && now.low > SURGE * then.high => Standing::Surged,
-            _ => Standing::Seen,
+            0 if is_comparable && expected >= EXPECTED_IF_GONE => KnownStatus::Gone,
+            0 => KnownStatus::NotSeen,
+            _ if is_comparable && unguided > 2 && now.low > SURGE * then.high => KnownStatus::Surged,
+            _ => KnownStatus::Seen,
         }
     }
 }
@@ -217,7 +217,7 @@ pub struct Revisited<'a> {
     /// Its runs in that campaign.
     pub runs: Option<&'a FailedRuns>,
     /// What they mean.
-    pub standing: Standing,
+    pub standing: KnownStatus,
     /// Number of runs of the baseline's campaign.
     of_runs: u64,
 }
@@ -247,19 +247,19 @@ impl Revisited<'_> {
         let runs = counted(self.runs.map_or(0, |runs| runs.count), "run");
         let before = format!("{} of {}", count(self.known.runs), counted(self.of_runs, "run"));
         let standing = match self.standing {
-            Standing::Seen => format!("failed in {runs}"),
-            Standing::Surged => {
+            KnownStatus::Seen => format!("failed in {runs}"),
+            KnownStatus::Surged => {
                 format!("failed in {runs}, far more often than before ({before}), so it is new")
             }
-            Standing::NotSeen => format!("not seen, which may be chance (before: {before})"),
-            Standing::Gone => format!("no longer reproduces (before: {before})"),
+            KnownStatus::NotSeen => format!("not seen, which may be chance (before: {before})"),
+            KnownStatus::Gone => format!("no longer reproduces (before: {before})"),
         };
         format!("{}: {standing}", self.name())
     }
 
     /// The finding as a new cause, if it has surged.
     pub fn as_new(&self) -> Option<Cause> {
-        let runs = self.runs.filter(|_| self.standing == Standing::Surged)?.clone();
+        let runs = self.runs.filter(|_| self.standing == KnownStatus::Surged)?.clone();
         let Known { symptoms, needs, .. } = self.known.clone();
         let has = needs.joined_with(&Conditions::from_iter([crate::conditions::FAULTS]));
         Some(Cause { symptoms, needs, has, runs })
@@ -282,10 +282,11 @@ mod tests {
         };
         let names = ["first", "second", "third"];
         let (generator, findings) = (BASELINE_MARK.into(), names.map(known).into());
-        let text = Baseline { generator, known_findings: FORMAT, campaign: extent(9), findings }.text();
+        let text =
+            ProfileBaseline { generator, known_findings: FORMAT, campaign: extent(9), findings }.text();
         for name in names {
             let others = Vec::from_iter(text.lines().filter(|line| !line.contains(name))).join("\r\n");
-            assert_eq!(Baseline::parse(&others).map(|baseline| baseline.findings.len()), Ok(2));
+            assert_eq!(ProfileBaseline::parse(&others).map(|baseline| baseline.findings.len()), Ok(2));
         }
     }
 
@@ -294,13 +295,13 @@ mod tests {
     }
 
     /// A baseline of 2,000 runs, with findings in the notation of [`clue`] and their numbers of runs.
-    fn baseline(findings: &[(&str, u64)]) -> Baseline {
+    fn baseline(findings: &[(&str, u64)]) -> ProfileBaseline {
         let known = |&(text, runs): &(&str, u64)| {
             let Clue { symptom, needs, .. } = clue(text);
             Known { name: text.into(), symptoms: vec![symptom], needs, runs, unguided_runs: runs }
         };
         let findings = findings.iter().map(known).collect();
-        Baseline { findings, ..Baseline::of(&extent(2000), &Failures::default(), &[]) }
+        ProfileBaseline { findings, ..ProfileBaseline::of(&extent(2000), &Failures::default(), &[]) }
     }
 
     #[test]
@@ -321,31 +322,37 @@ mod tests {
         };
         let tenth = extent(200);
         for (then, now, right) in [
-            (1, 2, Standing::Seen),
-            (1, 10, Standing::Surged),
-            (100, 25, Standing::Seen),
-            (100, 50, Standing::Surged),
-            (40, 0, Standing::NotSeen),
-            (50, 0, Standing::Gone),
+            (1, 2, KnownStatus::Seen),
+            (1, 10, KnownStatus::Surged),
+            (100, 25, KnownStatus::Seen),
+            (100, 50, KnownStatus::Surged),
+            (40, 0, KnownStatus::NotSeen),
+            (50, 0, KnownStatus::Gone),
         ] {
             assert_eq!(standing(then, now, &tenth), right, "{then}, then {now}");
         }
 
         let other = Extent { draws: "other".into(), ..tenth };
-        assert_eq!([standing(1, 100, &other), standing(500, 0, &other)], [Standing::Seen, Standing::NotSeen]);
+        assert_eq!(
+            [standing(1, 100, &other), standing(500, 0, &other)],
+            [KnownStatus::Seen, KnownStatus::NotSeen]
+        );
     }
 
     #[test]
     fn a_file_is_read_as_it_was_written() {
         for baseline in [baseline(&[]), baseline(&[("Stale: leases!", 3), ("panic \"x\":", 1)])] {
-            assert_eq!(Baseline::parse(&baseline.text()), Ok(baseline.clone()));
+            assert_eq!(ProfileBaseline::parse(&baseline.text()), Ok(baseline.clone()));
             assert_eq!(baseline.text().lines().count(), 7 + baseline.findings.len());
         }
 
         let first_format = r#"{"generator": "squall fuzz --save-baseline", "known_findings": 1,
             "campaign": {"profile": "mine", "draws": "ba", "runs": 9, "unguided_runs": 3},
             "findings": [{"name": "x", "symptoms": [{"step": "Stale"}], "needs": ["leases"], "runs": 2, "unguided_runs": 1}]}"#;
-        assert_eq!(Baseline::parse(first_format).map(|it| it.place_of(&clue("Stale: leases"))), Ok(Some(0)));
-        assert!(Baseline::parse("{\"known_findings\": 2}").is_err_and(|why| why.contains("format 2")));
+        assert_eq!(
+            ProfileBaseline::parse(first_format).map(|it| it.place_of(&clue("Stale: leases"))),
+            Ok(Some(0))
+        );
+        assert!(ProfileBaseline::parse("{\"known_findings\": 2}").is_err_and(|why| why.contains("format 2")));
     }
 }

@@ -1,6 +1,6 @@
 //! Collects the failed runs of a campaign, and has a few of them examined.
 
-use super::baseline::Baseline;
+use super::baseline::ProfileBaseline;
 use super::grouping::{Clue, group};
 use super::needs::examine;
 use super::symptom::Symptom;
@@ -129,7 +129,7 @@ impl Cause {
 /// The failed runs of a campaign.
 #[derive(Clone, Debug, Default)]
 pub struct Failures {
-    baseline: Option<Baseline>,
+    baseline: Option<ProfileBaseline>,
     /// The runs of each finding of the baseline, by its place there.
     known: BTreeMap<usize, FailedRuns>,
     /// All other runs.
@@ -142,7 +142,7 @@ pub struct Failures {
 
 impl Failures {
     /// No failures yet. Those that the `baseline` knows will be kept apart.
-    pub fn new(baseline: Option<Baseline>) -> Self {
+    pub fn new(baseline: Option<ProfileBaseline>) -> Self {
         Self { baseline, ..Self::default() }
     }
 
@@ -169,7 +169,7 @@ impl Failures {
     }
 
     /// The baseline, if there is one.
-    pub const fn baseline(&self) -> Option<&Baseline> {
+    pub const fn baseline(&self) -> Option<&ProfileBaseline> {
         self.baseline.as_ref()
     }
 

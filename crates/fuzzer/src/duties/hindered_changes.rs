@@ -2,7 +2,7 @@
 
 use super::members::{Change, Cluster, MOST_CHANGES, at_rest, expect_members, expect_none_in};
 use super::members::{leave_behind, make_change, valid_change};
-use super::script::{Demand, Script, except, with, without};
+use super::script::{Demand, DutyScenario, except, with, without};
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::script::faults::target_for;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Shape, Start, Target, Trigger};
@@ -17,7 +17,7 @@ const LONG_SILENCE: u64 = 8;
 const LAG_DELAYS: u64 = 12;
 
 /// A fault strikes in the middle of a change. Whatever becomes of the change, the cluster recovers.
-pub(super) fn interrupt_change(script: &mut Script<'_>) -> Demand {
+pub(super) fn interrupt_change(script: &mut DutyScenario<'_>) -> Demand {
     let mut cluster = at_rest(script).filter(|_| !may_be_disturbed(&script.conditions.plan))?;
     for _ in 0..script.below(MOST_CHANGES) {
         cluster = make_change(script, cluster)?;
@@ -52,7 +52,7 @@ pub(super) fn interrupt_change(script: &mut Script<'_>) -> Demand {
 
 /// Expects a cluster to recover, whether or not a change between these members has happened. It must not stay
 /// in between, since it would refuse all further changes there.
-fn recover_from_change(script: &mut Script<'_>, before: Members, after: Members) {
+fn recover_from_change(script: &mut DutyScenario<'_>, before: Members, after: Members) {
     script.recover();
 
     // Only nodes that are members either way are certain to hear of the end. Some implementations leave a
@@ -64,7 +64,7 @@ fn recover_from_change(script: &mut Script<'_>, before: Members, after: Members)
 }
 
 /// The leader is asked to hand over in the middle of a change, to a voter that is a little behind.
-pub(super) fn hand_over_during_change(script: &mut Script<'_>) -> Demand {
+pub(super) fn hand_over_during_change(script: &mut DutyScenario<'_>) -> Demand {
     let is_own = script.conditions.is_squalls_raft();
     let is_owed =
         (is_own || script.has_drawn(Action::transfers)) && !may_be_disturbed(&script.conditions.plan);
@@ -103,7 +103,7 @@ pub(super) fn hand_over_during_change(script: &mut Script<'_>) -> Demand {
 /// The leader removes itself while the others can spare no further voter. Then it is switched off as soon as
 /// the change is done, or its last messages are lost, or it restarts before anybody has heard of the change
 /// (thesis, section 4.2.2).
-pub(super) fn leave_in_need(script: &mut Script<'_>) -> Demand {
+pub(super) fn leave_in_need(script: &mut DutyScenario<'_>) -> Demand {
     let Cluster { members, .. } = at_rest(script)?;
     let (leader, delay) = (script.rest.leader, script.conditions.delay());
     script.is_supported(&Action::Remove(Target::Node(leader))).then_some(())?;
@@ -156,7 +156,7 @@ pub(super) fn leave_in_need(script: &mut Script<'_>) -> Demand {
 /// stand in the way of the next one either.
 ///
 /// Other libraries leave these checks to their users.
-pub(super) fn refuse_change(script: &mut Script<'_>) -> Demand {
+pub(super) fn refuse_change(script: &mut DutyScenario<'_>) -> Demand {
     let cluster = at_rest(script).filter(|_| script.conditions.is_squalls_raft())?;
     let Members { voters, mut learners, .. } = cluster.members;
     let leader = script.rest.leader;
@@ -200,7 +200,7 @@ pub(super) fn refuse_change(script: &mut Script<'_>) -> Demand {
 }
 
 /// The quorum is lost for good, and an operator makes the survivors the only voters.
-pub(super) fn force_voters(script: &mut Script<'_>) -> Demand {
+pub(super) fn force_voters(script: &mut DutyScenario<'_>) -> Demand {
     // Any cluster may lose its quorum, also one whose members have never changed.
     let members = script.conditions.offers("ForceVoters").then_some(script.rest.members)?;
     let survivors = script.minority(members, members.voters);
@@ -219,7 +219,7 @@ pub(super) fn force_voters(script: &mut Script<'_>) -> Demand {
 
 /// The leader loses its office while a new voter catches up. The change ends with that: in a later term it
 /// could overlap with the changes of other leaders.
-pub(super) fn abandon_change(script: &mut Script<'_>) -> Demand {
+pub(super) fn abandon_change(script: &mut DutyScenario<'_>) -> Demand {
     // Other software need not report what becomes of a change.
     let is_owed = script.conditions.is_squalls_raft() && !may_be_disturbed(&script.conditions.plan);
     let cluster = at_rest(script).filter(|_| is_owed)?;

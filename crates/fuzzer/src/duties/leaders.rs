@@ -1,7 +1,7 @@
 //! Duties about who leads: a leader stays, makes way or hands over, as options and operators say.
 
 use super::rest::Rest;
-use super::script::{Demand, Script, without};
+use super::script::{Demand, DutyScenario, without};
 use super::{FULL_PATIENCE, USUAL_PATIENCE};
 use crate::script::faults::target_for;
 use squall_core::plan::{Action, Core, Edge, End, Event, Expectation, Logs, Request, Shape, Span, Target};
@@ -13,7 +13,7 @@ use squall_core::time::Duration;
 const TIMER_FACTOR: u64 = 6;
 
 /// The leader hands over to another voter, which then commits.
-pub(super) fn transfer(script: &mut Script<'_>) -> Demand {
+pub(super) fn transfer(script: &mut DutyScenario<'_>) -> Demand {
     // In raft-rs voters refuse a successor of a lower priority, which is a lawful meaning of priorities.
     if !script.plan.cluster.priorities.is_empty() && !script.conditions.is_squalls_raft() {
         return None;
@@ -30,7 +30,7 @@ pub(super) fn transfer(script: &mut Script<'_>) -> Demand {
 }
 
 /// Messages from the time of a transfer arrive only when their leader leads again, in a later term.
-pub(super) fn lead_again(script: &mut Script<'_>) -> Demand {
+pub(super) fn lead_again(script: &mut DutyScenario<'_>) -> Demand {
     /// The election timeouts that each transfer gets.
     const STEP: u64 = 2;
 
@@ -51,7 +51,7 @@ pub(super) fn lead_again(script: &mut Script<'_>) -> Demand {
 }
 
 /// A follower stops hearing the leader for some timeouts, and does not depose it.
-pub(super) fn keep_leader(script: &mut Script<'_>) -> Demand {
+pub(super) fn keep_leader(script: &mut DutyScenario<'_>) -> Demand {
     let Rest { leader, members, .. } = *script.rest;
     let follower = script.follower().filter(|node| members.is_quorum(without(members.all(), *node)))?;
     let raft = &script.conditions.plan.cluster.raft;
@@ -79,7 +79,7 @@ pub(super) fn keep_leader(script: &mut Script<'_>) -> Demand {
 }
 
 /// With check-quorum, a leader that hears nobody lets the others elect a new one.
-pub(super) fn make_way(script: &mut Script<'_>) -> Demand {
+pub(super) fn make_way(script: &mut DutyScenario<'_>) -> Demand {
     let Rest { leader, members, .. } = *script.rest;
     if !script.conditions.leaders_step_down() || !members.is_quorum(without(members.all(), leader)) {
         return None;
@@ -90,7 +90,7 @@ pub(super) fn make_way(script: &mut Script<'_>) -> Demand {
 }
 
 /// A leader steps down only if it checks its quorum, and its followers are silent.
-pub(super) fn stay_in_office(script: &mut Script<'_>) -> Demand {
+pub(super) fn stay_in_office(script: &mut DutyScenario<'_>) -> Demand {
     // Other software may always check its quorum, or answer a heartbeat only after a flush.
     let followers = without(script.rest.members.all(), script.rest.leader);
     if !script.conditions.is_squalls_raft() || followers.is_empty() {
@@ -111,7 +111,7 @@ pub(super) fn stay_in_office(script: &mut Script<'_>) -> Demand {
 
 /// A leader hears nobody, and one follower does not hear it either. Without pre-vote and stickiness, that
 /// follower's campaign frees the others.
-pub(super) fn replace_deaf_leader(script: &mut Script<'_>) -> Demand {
+pub(super) fn replace_deaf_leader(script: &mut DutyScenario<'_>) -> Demand {
     let Rest { leader, members, .. } = *script.rest;
     let raft = &script.plan.cluster.raft;
     let is_owed = !raft.pre_vote && !raft.sticky;
@@ -137,7 +137,7 @@ pub(super) fn replace_deaf_leader(script: &mut Script<'_>) -> Demand {
 }
 
 /// An operator makes the leader resign, and the cluster elects one again.
-pub(super) fn step_down(script: &mut Script<'_>) -> Demand {
+pub(super) fn step_down(script: &mut DutyScenario<'_>) -> Demand {
     script.conditions.offers("StepDown").then_some(())?;
     let leader = script.rest.leader;
     let during = script.step("order", Action::StepDown(Target::Node(leader)), script.patience);
@@ -149,7 +149,7 @@ pub(super) fn step_down(script: &mut Script<'_>) -> Demand {
 }
 
 /// An operator ends the election timer of a follower.
-pub(super) fn campaign(script: &mut Script<'_>) -> Demand {
+pub(super) fn campaign(script: &mut DutyScenario<'_>) -> Demand {
     let follower = script.follower().filter(|_| script.conditions.offers("Campaign"))?;
     let during = script.step("order", Action::Campaign(Target::Node(follower)), script.patience);
     let event = if script.plan.cluster.raft.pre_vote { Event::PreCandidacy } else { Event::Candidacy };
@@ -158,7 +158,7 @@ pub(super) fn campaign(script: &mut Script<'_>) -> Demand {
 }
 
 /// All nodes get longer or shorter timers at once, and keep their leader.
-pub(super) fn change_timers(script: &mut Script<'_>) -> Demand {
+pub(super) fn change_timers(script: &mut DutyScenario<'_>) -> Demand {
     script.conditions.offers("Configure").then_some(())?;
     let gets_longer = script.one_in(2);
     let scaled = |time: Duration| match gets_longer {
@@ -175,7 +175,7 @@ pub(super) fn change_timers(script: &mut Script<'_>) -> Demand {
 
 /// The leader dies while the timers are very long, and an operator shortens them again. Or it dies while the
 /// operator keeps setting another option.
-pub(super) fn hasten_election(script: &mut Script<'_>) -> Demand {
+pub(super) fn hasten_election(script: &mut DutyScenario<'_>) -> Demand {
     // Other software may let a timer run out. And shorter timers would cut a lease short.
     let Rest { leader, members, .. } = *script.rest;
     let is_owed = script.conditions.is_squalls_raft() && script.plan.cluster.raft.reads.by != ReadBy::Lease;
@@ -200,7 +200,7 @@ pub(super) fn hasten_election(script: &mut Script<'_>) -> Demand {
 }
 
 /// The order that gives all nodes `scaled` timers.
-fn with_timers(script: &Script<'_>, scaled: impl Fn(Duration) -> Duration) -> Action {
+fn with_timers(script: &DutyScenario<'_>, scaled: impl Fn(Duration) -> Duration) -> Action {
     let mut options = script.plan.cluster.raft.clone();
     options.heartbeat = scaled(options.heartbeat);
     options.election_timeout = (scaled(options.election_timeout.0), scaled(options.election_timeout.1));
@@ -209,7 +209,7 @@ fn with_timers(script: &Script<'_>, scaled: impl Fn(Duration) -> Duration) -> Ac
 }
 
 /// The node that is named as the first leader is elected before any timeout ends.
-pub(super) fn lead_first(script: &mut Script<'_>) -> Demand {
+pub(super) fn lead_first(script: &mut DutyScenario<'_>) -> Demand {
     // Voters may refuse it for its priority or its log.
     let cluster = &script.plan.cluster;
     let is_plain = cluster.priorities.is_empty() && cluster.logs == Logs::Same;

@@ -1,7 +1,7 @@
 //! The duty of flow control. Drawn load seldom reaches a drawn limit, and a limit that is never reached holds
 //! also in software that ignores it.
 
-use super::script::{Demand, Script};
+use super::script::{Demand, DutyScenario};
 use squall_core::plan::{Action, Target};
 use squall_core::time::Duration;
 use std::num::NonZeroU32;
@@ -19,7 +19,7 @@ const FEW_UNCOMMITTED_BYTES: u32 = 25;
 
 /// A leader with one low limit gets a burst of commands before any follower can answer. The rules for single
 /// steps judge what it accepts and sends.
-pub(super) fn keep_limit(script: &mut Script<'_>) -> Demand {
+pub(super) fn keep_limit(script: &mut DutyScenario<'_>) -> Demand {
     let mut flow = script.plan.cluster.raft.flow;
     let limits = [
         (&mut flow.max_inflight, FEW_APPENDS),

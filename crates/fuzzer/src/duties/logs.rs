@@ -1,7 +1,7 @@
 //! Duties about logs: they are compacted, and a member that has missed much still catches up.
 
 use super::conditions::OPERATIONS;
-use super::script::{Demand, Script, without};
+use super::script::{Demand, DutyScenario, without};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
     Action, Core, End, Event, Expectation, Link, NodeState, Shape, Span, Start, Target, Trigger,
@@ -27,7 +27,7 @@ const SLOW_LINK: u64 = 40;
 const SLOW_SNAPSHOT: u64 = 30;
 
 /// Nodes go on taking snapshots, and their logs stay short.
-pub(super) fn compact(script: &mut Script<'_>) -> Demand {
+pub(super) fn compact(script: &mut DutyScenario<'_>) -> Demand {
     script.plan.cluster.raft.snapshot_every?;
 
     // About half of the operations write, so an uncompacted log gets too long in this time.
@@ -48,7 +48,7 @@ pub(super) fn compact(script: &mut Script<'_>) -> Demand {
     Some("its nodes have to take snapshots, and compact their logs")
 }
 
-fn expect_short_logs(script: &mut Script<'_>, nodes: NodeSet, during: Span) {
+fn expect_short_logs(script: &mut DutyScenario<'_>, nodes: NodeSet, during: Span) {
     script.expect(Expectation::InState {
         state: NodeState::LogLength(LONG_LOG),
         nodes: Some(nodes).filter(|nodes| *nodes != script.nodes()),
@@ -60,7 +60,7 @@ fn expect_short_logs(script: &mut Script<'_>, nodes: NodeSet, during: Span) {
 }
 
 /// A node that takes no snapshots by itself takes exactly one for an operator.
-pub(super) fn take_snapshot(script: &mut Script<'_>) -> Demand {
+pub(super) fn take_snapshot(script: &mut DutyScenario<'_>) -> Demand {
     if !script.conditions.offers("TakeSnapshot") || script.plan.cluster.raft.snapshot_every.is_some() {
         return None;
     }
@@ -85,7 +85,7 @@ pub(super) fn take_snapshot(script: &mut Script<'_>) -> Demand {
 }
 
 /// A member returns after a long absence, and catches up although that is interrupted.
-pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
+pub(super) fn catch_up(script: &mut DutyScenario<'_>) -> Demand {
     let member = script.needless_member()?;
     let may_be_slow = script.conditions.is_squalls_raft()
         || script.conditions.claims_features() && script.plan.cluster.raft.snapshot_every.is_some();
@@ -118,7 +118,7 @@ pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
 }
 
 /// A member gets a snapshot over a link that is so slow that the leader takes later ones meanwhile.
-pub(super) fn catch_up_slowly(script: &mut Script<'_>) -> Demand {
+pub(super) fn catch_up_slowly(script: &mut DutyScenario<'_>) -> Demand {
     script.plan.cluster.raft.snapshot_every?;
     let member = script.needless_member()?;
     if script.one_in(2) {
@@ -146,7 +146,7 @@ pub(super) fn catch_up_slowly(script: &mut Script<'_>) -> Demand {
 
 /// A member gets a large snapshot over a link that duplicates messages, and takes several heartbeats for each
 /// chunk. Chunks that are sent again too soon would fill it.
-pub(super) fn catch_up_narrowly(script: &mut Script<'_>) -> Demand {
+pub(super) fn catch_up_narrowly(script: &mut DutyScenario<'_>) -> Demand {
     const CHUNKS: u64 = 40;
     const CHUNK_BYTES: NonZeroU32 = NonZeroU32::new(2000).expect("above 0");
     /// The time for a chunk. An election timeout lasts for eight chunks or more.
@@ -202,7 +202,7 @@ pub(super) fn catch_up_narrowly(script: &mut Script<'_>) -> Demand {
 
 /// Lets a member that the cluster can spare, besides `absent`, crash for good while it gets a snapshot. The
 /// leader has to give that snapshot up, or it could keep no other one for `absent`.
-fn lose_another_member(script: &mut Script<'_>, absent: NodeId) {
+fn lose_another_member(script: &mut DutyScenario<'_>, absent: NodeId) {
     let members = script.rest.members;
     let present = without(members.all(), absent);
     let followers = without(present, script.rest.leader);
@@ -218,7 +218,7 @@ fn lose_another_member(script: &mut Script<'_>, absent: NodeId) {
 }
 
 /// Lets a member begin a snapshot of its own, which it is still taking when it returns from its absence.
-fn begin_slow_snapshot(script: &mut Script<'_>, member: NodeId) {
+fn begin_slow_snapshot(script: &mut DutyScenario<'_>, member: NodeId) {
     const UNTIL_DUE: u64 = 4;
 
     // The leader's snapshot has time to arrive first.
@@ -233,14 +233,14 @@ fn begin_slow_snapshot(script: &mut Script<'_>, member: NodeId) {
 }
 
 /// Keeps a member away until it has missed more entries than a compacted log keeps.
-fn go_away(script: &mut Script<'_>, member: NodeId) -> Option<()> {
+fn go_away(script: &mut DutyScenario<'_>, member: NodeId) -> Option<()> {
     let fault = absence(script, member)?;
     script.step("absence", fault, script.conditions.timeouts(ABSENCE));
     Some(())
 }
 
 /// A fault that keeps a member away, of a kind that the plan has drawn.
-fn absence(script: &mut Script<'_>, member: NodeId) -> Option<Action> {
+fn absence(script: &mut DutyScenario<'_>, member: NodeId) -> Option<Action> {
     let target = Target::Node(member);
     let mut faults = vec![Action::Crash(target), Action::Partition(Shape::Isolate(target))];
     faults.retain(|fault| script.has_drawn(|drawn| drawn.kind() == fault.kind()));

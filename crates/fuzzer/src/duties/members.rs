@@ -1,6 +1,6 @@
 //! Duties about valid changes of members: they end, and the new members work.
 
-use super::script::{Demand, Script, except, with, without};
+use super::script::{Demand, DutyScenario, except, with, without};
 use super::service::ask_every_member;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::script::faults::target_for;
@@ -42,7 +42,7 @@ impl Change {
 }
 
 /// The cluster at rest; `None` if it owes no changes.
-pub(super) fn at_rest(script: &Script<'_>) -> Option<Cluster> {
+pub(super) fn at_rest(script: &DutyScenario<'_>) -> Option<Cluster> {
     // Some implementations leave a joint configuration only when they are asked to.
     let rest = script.rest;
     let awaits_operator = rest.members.is_joint() && script.conditions.is_guest();
@@ -52,7 +52,7 @@ pub(super) fn at_rest(script: &Script<'_>) -> Option<Cluster> {
 
 /// Valid changes end one after the other. Then every new member serves, and the new voters work without all
 /// nodes that they don't need.
-pub(super) fn change_members(script: &mut Script<'_>) -> Demand {
+pub(super) fn change_members(script: &mut DutyScenario<'_>) -> Demand {
     let mut cluster = at_rest(script)?;
     let old_voters = cluster.members.voters;
     let count = 1 + script.below(MOST_CHANGES);
@@ -92,7 +92,7 @@ pub(super) fn change_members(script: &mut Script<'_>) -> Demand {
 
 /// A voter has died, and the operator removes or replaces it. Its replacement may die as well, just when it
 /// has caught up.
-pub(super) fn replace_dead_voter(script: &mut Script<'_>) -> Demand {
+pub(super) fn replace_dead_voter(script: &mut DutyScenario<'_>) -> Demand {
     let Cluster { members, spares, .. } = at_rest(script)?;
     let dead = script.follower().filter(|node| members.is_quorum(without(members.all(), *node)))?;
     let survivors = without(members.voters, dead);
@@ -125,7 +125,7 @@ pub(super) fn replace_dead_voter(script: &mut Script<'_>) -> Demand {
 }
 
 /// One last write arrives in the middle of a change. It is applied, although no later request helps it along.
-pub(super) fn change_and_fall_silent(script: &mut Script<'_>) -> Demand {
+pub(super) fn change_and_fall_silent(script: &mut DutyScenario<'_>) -> Demand {
     let mut cluster = at_rest(script).filter(|_| !may_be_disturbed(&script.conditions.plan))?;
     let leader = script.rest.leader;
 
@@ -157,7 +157,7 @@ pub(super) fn change_and_fall_silent(script: &mut Script<'_>) -> Demand {
 }
 
 /// Asks for a valid change, and gives it time to end.
-pub(super) fn make_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Cluster> {
+pub(super) fn make_change(script: &mut DutyScenario<'_>, cluster: Cluster) -> Option<Cluster> {
     let Change { request, after } = valid_change(script, cluster)?;
     let is_own = script.conditions.is_squalls_raft();
 
@@ -189,14 +189,14 @@ pub(super) fn make_change(script: &mut Script<'_>, cluster: Cluster) -> Option<C
 
 /// Lets the leader append an entry that nodes with a fault will lack. A learner that has all entries counts
 /// as caught up, even if it is gone.
-pub(super) fn leave_behind(script: &mut Script<'_>, leader: NodeId) {
+pub(super) fn leave_behind(script: &mut DutyScenario<'_>, leader: NodeId) {
     let delay = script.conditions.delay();
     script.request(Request::put(script.now + delay, leader, 0));
     script.now += delay.saturating_mul(2);
 }
 
 /// Expects that none of these nodes is in a state during the next election timeout.
-pub(super) fn expect_none_in(script: &mut Script<'_>, state: NodeState, nodes: NodeSet) {
+pub(super) fn expect_none_in(script: &mut DutyScenario<'_>, state: NodeState, nodes: NodeSet) {
     let from = script.now;
     script.wait(1);
     script.expect(Expectation::InState {
@@ -209,13 +209,13 @@ pub(super) fn expect_none_in(script: &mut Script<'_>, state: NodeState, nodes: N
     });
 }
 
-pub(super) fn expect_members(script: &mut Script<'_>, members: Members) {
+pub(super) fn expect_members(script: &mut DutyScenario<'_>, members: Members) {
     let learners = Some(members.learners).filter(|learners| !learners.is_empty());
     script.expect(Expectation::Members { voters: members.voters, learners });
 }
 
 /// A change that a leader has no reason to refuse.
-pub(super) fn valid_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Change> {
+pub(super) fn valid_change(script: &mut DutyScenario<'_>, cluster: Cluster) -> Option<Change> {
     let Members { voters, learners, .. } = cluster.members;
 
     // Changes that concern the leader have most rules.
@@ -253,7 +253,7 @@ pub(super) fn valid_change(script: &mut Script<'_>, cluster: Cluster) -> Option<
 
 /// A learner is removed without hearing of it, and later its leader hands over or leaves too. The nodes that
 /// are no members then must not keep a read waiting for a leader.
-pub(super) fn ask_removed_nodes(script: &mut Script<'_>) -> Demand {
+pub(super) fn ask_removed_nodes(script: &mut DutyScenario<'_>) -> Demand {
     let reads = script.plan.cluster.raft.reads;
     let asks_leader = reads.at_followers && matches!(reads.by, ReadBy::Index | ReadBy::Lease);
     let is_owed = script.conditions.is_squalls_raft() && !may_be_disturbed(&script.conditions.plan);

@@ -36,7 +36,7 @@ use crate::shrink::signature::Failure;
 use allowance::Allowance;
 use conditions::Conditions;
 use rest::Ending;
-use script::{Demand, Script};
+use script::{Demand, DutyScenario};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
 use squall_judges::report::{Assessment, Coverage, Feature, Judgement, Judges, Point};
@@ -50,7 +50,7 @@ const USUAL_PATIENCE: u64 = 4;
 const FULL_PATIENCE: u64 = 200;
 
 /// Something that a cluster at rest may owe. It writes its steps into a script.
-type Duty = fn(&mut Script<'_>) -> Demand;
+type Duty = fn(&mut DutyScenario<'_>) -> Demand;
 
 /// The duties of any software, each with how often it is chosen.
 const OWED_BY_ALL: [(Duty, u64); 3] = [(service::serve, 8), (service::outlive_fault, 3), (logs::catch_up, 4)];
@@ -109,7 +109,7 @@ pub(crate) fn demand(drawn: &Plan, seed: u64, tested: Tested, has_coverage: bool
     let plan = match ending {
         Ending::Rest(rest) => {
             let demanding = |duty: Duty, patience| {
-                let mut script = Script::new(&beginning, &conditions, &rest, patience, choices.clone());
+                let mut script = DutyScenario::new(&beginning, &conditions, &rest, patience, choices.clone());
                 duty(&mut script).map(|demand| script.finish(demand))
             };
             let (duty, mut brief) = choose_duty(&conditions, seed, |duty| demanding(duty, USUAL_PATIENCE))?;

@@ -4,7 +4,7 @@
 //! Here the timers outlast the run. Other software may lawfully send only at its ticks, and is not asked.
 
 use super::members::expect_none_in;
-use super::script::{Demand, Script, without};
+use super::script::{Demand, DutyScenario, without};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Shape, Span, Target};
 use squall_core::replica::{Flow, ReadBy};
@@ -25,7 +25,7 @@ const WIDE_WINDOW: u32 = 1024;
 
 /// A new cluster elects a leader, serves, repairs a log, promotes a learner and hands over, all before its
 /// first heartbeat.
-pub(super) fn act_without_timers(script: &mut Script<'_>) -> Demand {
+pub(super) fn act_without_timers(script: &mut DutyScenario<'_>) -> Demand {
     script.conditions.is_squalls_raft().then_some(())?;
     let leader = script.start_afresh_under_leader()?;
     let window = script.choose([0, 1, WIDE_WINDOW]).and_then(NonZeroU32::new);
@@ -62,7 +62,7 @@ pub(super) fn act_without_timers(script: &mut Script<'_>) -> Demand {
 }
 
 /// Makes the timers outlast the run, and removes all reasons to wait for them.
-fn stop_timers(script: &mut Script<'_>, window: Option<NonZeroU32>) -> Option<()> {
+fn stop_timers(script: &mut DutyScenario<'_>, window: Option<NonZeroU32>) -> Option<()> {
     let heartbeat = script.conditions.timeouts(HEARTBEAT_TIMEOUTS);
     let raft = &mut script.plan.cluster.raft;
     raft.heartbeat = heartbeat;
@@ -79,7 +79,7 @@ fn stop_timers(script: &mut Script<'_>, window: Option<NonZeroU32>) -> Option<()
 }
 
 /// A member gets a burst of writes, and then one of reads.
-fn serve_bursts(script: &mut Script<'_>, member: NodeId, leader: NodeId) {
+fn serve_bursts(script: &mut DutyScenario<'_>, member: NodeId, leader: NodeId) {
     let gap = Duration::from_nanos(script.conditions.delay().nanos() / 2);
     let from = script.now;
     for request in [Request::put, Request::get] {
@@ -102,7 +102,7 @@ fn serve_bursts(script: &mut Script<'_>, member: NodeId, leader: NodeId) {
 }
 
 /// A member misses many entries. The next append shows that, and it gets them all.
-fn catch_up_at_next_write(script: &mut Script<'_>, absent: NodeId, leader: NodeId) {
+fn catch_up_at_next_write(script: &mut DutyScenario<'_>, absent: NodeId, leader: NodeId) {
     let timeout = script.conditions.timeouts(1);
     let mean = Duration::from_nanos(timeout.nanos().div_ceil(MISSED_ENTRIES));
     let absence = Action::Partition(Shape::Isolate(Target::Node(absent)));

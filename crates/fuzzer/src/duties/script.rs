@@ -23,7 +23,7 @@ pub(super) type Demand = Option<&'static str>;
 
 /// A scenario that has come as far as `now`.
 #[derive(Clone)]
-pub(super) struct Script<'a> {
+pub(super) struct DutyScenario<'a> {
     pub(super) plan: Plan,
     pub(super) conditions: &'a Conditions,
     /// The cluster when the duty begins.
@@ -37,7 +37,7 @@ pub(super) struct Script<'a> {
     choices: Stream,
 }
 
-impl<'a> Script<'a> {
+impl<'a> DutyScenario<'a> {
     /// Goes on from the `beginning` of a run. Each step gets `patience` of the longest election timeouts.
     pub(super) fn new(
         beginning: &Plan,

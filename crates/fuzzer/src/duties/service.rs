@@ -1,7 +1,7 @@
 //! Duties towards clients: every member serves them, and a quorum goes on without the others.
 
 use super::conditions::OPERATIONS;
-use super::script::{Demand, Script, without};
+use super::script::{Demand, DutyScenario, without};
 use crate::script::faults::target_for;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Settle, Shape, Span, Target};
@@ -17,7 +17,7 @@ const MOST_DRIFT_PPM: u32 = 200_000;
 const ANNOUNCEMENT_DELAYS: u64 = 8;
 
 /// Each member is asked for a write and a read. Reads are answered in the way that the options say.
-pub(super) fn serve(script: &mut Script<'_>) -> Demand {
+pub(super) fn serve(script: &mut DutyScenario<'_>) -> Demand {
     if script.one_in(2) {
         lose_a_read(script);
     }
@@ -31,7 +31,7 @@ pub(super) fn serve(script: &mut Script<'_>) -> Demand {
 
 /// A member is mute while it is asked for a read, too briefly for an election. Later reads must not wait for
 /// the messages that were lost.
-fn lose_a_read(script: &mut Script<'_>) {
+fn lose_a_read(script: &mut DutyScenario<'_>) {
     let Some(member) = script.choose(script.rest.members.all().iter()) else { return };
     let mute = Action::Mute(Target::Node(member));
     if !script.has_drawn(|drawn| matches!(drawn, Action::Mute(_) | Action::Partition(_))) {
@@ -45,7 +45,7 @@ fn lose_a_read(script: &mut Script<'_>) {
 }
 
 /// Expects a write and two reads at each of these members to succeed. Returns the span of that.
-pub(super) fn ask_every_member(script: &mut Script<'_>, members: NodeSet) -> Span {
+pub(super) fn ask_every_member(script: &mut DutyScenario<'_>, members: NodeSet) -> Span {
     let from = script.now;
 
     // A leader may get its lease only for a read, so a second one follows within that lease.
@@ -64,7 +64,7 @@ pub(super) fn ask_every_member(script: &mut Script<'_>, members: NodeSet) -> Spa
     Span::Between(from, script.now)
 }
 
-fn expect_ways_of_reads(script: &mut Script<'_>, during: Span) {
+fn expect_ways_of_reads(script: &mut DutyScenario<'_>, during: Span) {
     // A leader that has tried to hand over may do without its lease for the rest of its term.
     let reads = script.plan.cluster.raft.reads;
     let keeps_lease = !script.rest.has_tried_transfer && reads.max_drift_ppm <= MOST_DRIFT_PPM;
@@ -87,7 +87,7 @@ fn expect_ways_of_reads(script: &mut Script<'_>, during: Span) {
 }
 
 /// A minority gets a fault for good: any that a correct Raft with these options survives.
-pub(super) fn outlive_fault(script: &mut Script<'_>) -> Demand {
+pub(super) fn outlive_fault(script: &mut DutyScenario<'_>) -> Demand {
     let members = script.rest.members;
     let minority = script.minority(members, members.voters);
     let target = Some(minority).filter(|nodes| !nodes.is_empty()).map(target_for)?;
@@ -123,7 +123,7 @@ pub(super) fn outlive_fault(script: &mut Script<'_>) -> Demand {
 
 /// The leader commits while commands arrive far faster than followers can answer, so that appends are always
 /// under way.
-pub(super) fn commit_under_load(script: &mut Script<'_>) -> Demand {
+pub(super) fn commit_under_load(script: &mut DutyScenario<'_>) -> Demand {
     const REQUESTS_PER_DELAY: u64 = 6;
     const DELAYS: u64 = 60;
 
@@ -147,7 +147,7 @@ pub(super) fn commit_under_load(script: &mut Script<'_>) -> Demand {
 }
 
 /// With `announce_commits` no member waits for a heartbeat to learn of a commit.
-pub(super) fn announce_commits(script: &mut Script<'_>) -> Demand {
+pub(super) fn announce_commits(script: &mut DutyScenario<'_>) -> Demand {
     // A full window may hold entries back until the next heartbeat, and so may an election.
     let raft = &script.plan.cluster.raft;
     if !raft.announce_commits
@@ -170,7 +170,7 @@ pub(super) fn announce_commits(script: &mut Script<'_>) -> Demand {
 }
 
 /// With `read: Local` a node answers reads although it reaches no other.
-pub(super) fn read_locally(script: &mut Script<'_>) -> Demand {
+pub(super) fn read_locally(script: &mut DutyScenario<'_>) -> Demand {
     // Profiles draw no local reads, since these waive linearizability.
     let has_sessions = script.plan.clients.as_ref()?.sessions.is_some();
     let voters = script.plan.cluster.members().voters;
@@ -192,7 +192,7 @@ pub(super) fn read_locally(script: &mut Script<'_>) -> Demand {
 
 /// Without requests the nodes only exchange heartbeats. Software that keeps itself busy, for example with one
 /// write to its disk after the other, takes many times as many events.
-pub(super) fn stay_quiet(script: &mut Script<'_>) -> Demand {
+pub(super) fn stay_quiet(script: &mut DutyScenario<'_>) -> Demand {
     const IDLE_TIMEOUTS: u64 = 30;
     /// The events that each node may take for a heartbeat. Two are usual: the heartbeat and its answer.
     const EVENTS_PER_HEARTBEAT: u64 = 6;

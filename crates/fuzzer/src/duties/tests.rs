@@ -22,7 +22,7 @@ fn scenario_of(drawn: &Plan, wanted: Option<Duty>) -> Option<Plan> {
     };
 
     let (_, plan) = choose_duty(&conditions, drawn.seed, |chosen| {
-        let mut script = Script::new(&beginning, &conditions, &rest, PATIENCE, choices.clone());
+        let mut script = DutyScenario::new(&beginning, &conditions, &rest, PATIENCE, choices.clone());
         wanted.unwrap_or(chosen)(&mut script).map(|demand| script.finish(demand))
     })?;
     let text = scenario::write(&plan);

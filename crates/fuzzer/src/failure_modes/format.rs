@@ -13,7 +13,7 @@ use super::run::stale_reads::StaleReads;
 use super::table::row::Row;
 use super::table::row_figures::RowFigures;
 use super::table::row_impact::RowImpact;
-use super::table::standing::{Excuse, Excuses, Failures, Missed, Standing};
+use super::table::standing::{Excuse, Excuses, Failures, Missed, RowStatus};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use squall_core::time::Time;
 use squall_judges::report::RunVerdict;
@@ -52,7 +52,7 @@ struct RowJson {
     #[serde(default)]
     thin_runs: u64,
     failed: u64,
-    standing: Option<Standing>,
+    standing: Option<RowStatus>,
     accepted: bool,
     verdict: RunVerdict,
     reason: Option<String>,
@@ -161,7 +161,7 @@ impl From<Row> for RowJson {
             thin_runs: row.thin_runs,
             failed: row.failed,
             standing: Some(row.standing),
-            accepted: row.standing == Standing::Excused(Excuse::Accepted),
+            accepted: row.standing == RowStatus::Excused(Excuse::Accepted),
             cold_start: row.fails_by_cold_start(),
             verdict: row.failures.verdict,
             reason: row.reason,

@@ -1,6 +1,6 @@
 //! `squall fuzz SCENARIO` for programs.
 
-use super::draw::testbed::Testbed;
+use super::draw::cluster_under_test::ClusterUnderTest;
 use super::table::fill::{NumberedRun, Table, Workers};
 use super::table::row::Row;
 use super::table::standing::Excuses;
@@ -21,7 +21,7 @@ use std::ops::{ControlFlow, Range};
 /// written.
 #[must_use]
 pub struct Fuzzer {
-    testbed: Testbed,
+    under_test: ClusterUnderTest,
     seeds: Option<Range<u64>>,
     jobs: usize,
 }
@@ -104,7 +104,7 @@ impl Fuzzer {
     }
 
     fn of_plan(plan: &Plan, text: &str) -> Self {
-        Self { seeds: None, testbed: Testbed::new(plan, text, None), jobs: 0 }
+        Self { seeds: None, under_test: ClusterUnderTest::new(plan, text, None), jobs: 0 }
     }
 
     /// Sets the seeds. By default each failure mode gets as many as its verdict needs.
@@ -119,29 +119,29 @@ impl Fuzzer {
 
     /// Runs all seeds.
     pub fn run(&self) -> FuzzReport {
-        let (testbed, excuses) = (&self.testbed, Excuses::default());
+        let (under_test, excuses) = (&self.under_test, Excuses::default());
         let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
         let mut threads = Threads(if self.jobs == 0 { cores } else { self.jobs });
 
         let mut table = Table::default();
         match &self.seeds {
-            Some(seeds) => table.run_seeds(testbed, seeds.clone(), &mut threads),
-            None => table.fill(testbed, &|table| table.next_runs(testbed, 0), &mut threads),
+            Some(seeds) => table.run_seeds(under_test, seeds.clone(), &mut threads),
+            None => table.fill(under_test, &|table| table.next_runs(under_test, 0), &mut threads),
         };
-        table.follow_up(testbed, &|| false);
+        table.follow_up(under_test, &|| false);
 
-        let rows = table.rows(testbed, &excuses);
-        let not_tested = not_tested(testbed, &rows);
+        let rows = table.rows(under_test, &excuses);
+        let not_tested = not_tested(under_test, &rows);
         FuzzReport {
-            verdict: verdict_of_table(testbed, &rows, &excuses),
-            layout: self.testbed.layout.words(),
+            verdict: verdict_of_table(under_test, &rows, &excuses),
+            layout: self.under_test.layout.words(),
             failure_modes: rows.into_iter().map(|row| self.failure_mode(row)).collect(),
             not_tested: not_tested.into_iter().map(|failure| (failure.name, failure.needs)).collect(),
         }
     }
 
     fn failure_mode(&self, row: Row) -> FailureMode {
-        let (worst_run, impact) = (row.worst_run(&self.testbed, &self.testbed), &row.impact);
+        let (worst_run, impact) = (row.worst_run(&self.under_test, &self.under_test), &row.impact);
         FailureMode {
             worst_scenario: scenario::write(&worst_run),
             worst_run,

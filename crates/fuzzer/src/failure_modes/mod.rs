@@ -4,9 +4,9 @@
 //!
 //! 1. `modes` lists the failures, each with its [`RowId`].
 //! 2. `cluster` takes the [`Goal`] and the [`Schedule`] from the user's scenario.
-//! 3. `draw` has the [`Testbed`], which turns a seed into a [`DrawnRun`].
+//! 3. `draw` has the [`ClusterUnderTest`], which turns a seed into a [`DrawnRun`].
 //! 4. `run` makes that run, and measures its [`Observation`].
-//! 5. `table` collects the runs in a [`Table`], sums them up in [`Row`]s, and gives each its [`Standing`].
+//! 5. `table` collects the runs in a [`Table`], sums them up in [`Row`]s, and gives each its [`RowStatus`].
 //! 6. `format` reads and writes rows and observations, and `library` is the [`Fuzzer`].
 //!
 //! **A failed run is a weakness of the cluster, and never of the test.** Where no Raft could serve, as in a
@@ -27,8 +27,8 @@ mod table;
 pub use cluster::demand::Demand;
 pub use cluster::goal::{ErrorBudget, Goal, first_scheduled_fault};
 pub use cluster::schedule::Schedule;
+pub use draw::cluster_under_test::{ClusterUnderTest, NotTested};
 pub use draw::drawn_run::DrawnRun;
-pub use draw::testbed::{NotTested, Testbed};
 pub use draw::thin_load::RunRequest;
 pub use library::{FailureMode, FuzzReport, Fuzzer};
 pub use modes::layout::{Layout, LayoutLoss};
@@ -43,6 +43,6 @@ pub use run::stale_reads::StaleReads;
 pub use table::fill::{NumberedRun, Table, Workers};
 pub use table::next_runs::usual_runs;
 pub use table::row::Row;
-pub use table::row_impact::{Course, RowImpact};
-pub use table::standing::{Excuse, Excuses, Standing, shows_weakness};
+pub use table::row_impact::{RowImpact, ServiceGrade};
+pub use table::standing::{Excuse, Excuses, RowStatus, shows_weakness};
 pub use table::verdict::{fails_by_layout, not_tested, verdict_of_table};

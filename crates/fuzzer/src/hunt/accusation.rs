@@ -44,7 +44,7 @@ pub(super) fn check_use(run: &mut RandomRun) {
     let is_doubtful = run.assessment.verdict == RunVerdict::Expectation
         && run.plan.members_vary()
         && adapters::lacks(run.plan.cluster.implementation, REMOVAL_FROM_TWO);
-    if is_doubtful && Course::of(&run.plan).has_removed_one_of_two {
+    if is_doubtful && RunFacts::of(&run.plan).has_removed_one_of_two {
         excuse(run, Unjudged::Removal);
     }
 }
@@ -74,7 +74,7 @@ fn is_merely_slow(plan: &Plan) -> bool {
     // The longest run comes last.
     !carries(plan, heavy) && carries(plan, light) && {
         let last_part = plan.duration.nanos() - plan.duration.nanos() / PARTS;
-        Course::of(plan).last_applied.0 >= Time::from_nanos(last_part)
+        RunFacts::of(plan).last_applied.0 >= Time::from_nanos(last_part)
     }
 }
 
@@ -128,7 +128,7 @@ fn without_faults(plan: &Plan) -> Plan {
 }
 
 /// What has happened in a run, beyond its assessment.
-struct Course {
+struct RunFacts {
     /// When the highest entry was first applied, and its index.
     last_applied: (Time, Index),
     /// The voters that each node has named last.
@@ -136,7 +136,7 @@ struct Course {
     has_removed_one_of_two: bool,
 }
 
-impl Course {
+impl RunFacts {
     fn of(plan: &Plan) -> Self {
         let mut course = Self {
             last_applied: (Time::ZERO, Index::ZERO),
@@ -149,7 +149,7 @@ impl Course {
     }
 }
 
-impl Observer for Course {
+impl Observer for RunFacts {
     fn observe(&mut self, record: &Record) {
         match (record.body, record.node.as_node()) {
             (Body::Applied { index, .. }, _) if index > self.last_applied.1 => {

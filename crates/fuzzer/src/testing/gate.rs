@@ -1,7 +1,7 @@
 //! Lets a test go on past the findings of a baseline, and saves them.
 
 use super::warn;
-use crate::cause::baseline::{Baseline, Extent};
+use crate::cause::baseline::{Extent, ProfileBaseline};
 use crate::cause::failures::{FailedRun, FailedRuns, Failures};
 use crate::cause::grouping::Clue;
 use crate::cause::needs::cost;
@@ -49,7 +49,8 @@ impl<'a> Gate<'a> {
             let help = "help: name this profile's baseline, or make one with `Storm::save_baseline`";
             let text = read_text(Path::new(file), LONGEST, "baseline");
             let text = text.unwrap_or_else(|error| panic!("{error}\n{help}"));
-            Baseline::parse(&text).unwrap_or_else(|why| panic!("{file} can't be the baseline: {why}\n{help}"))
+            ProfileBaseline::parse(&text)
+                .unwrap_or_else(|why| panic!("{file} can't be the baseline: {why}\n{help}"))
         };
         let (failures, extent) = (Failures::new(files.read.map(read)), Extent::new(&hunt.profile.name, text));
         Self { hunt, files, failures, extent, cost: 0, plans: BTreeMap::new() }
@@ -95,8 +96,8 @@ impl<'a> Gate<'a> {
     /// If the file can't be written, or is something else.
     pub(super) fn save(mut self, jobs: usize) {
         let Some(file) = self.files.saved else { return };
-        let is_other =
-            read_text(Path::new(file), LONGEST, "baseline").is_ok_and(|it| Baseline::parse(&it).is_err());
+        let is_other = read_text(Path::new(file), LONGEST, "baseline")
+            .is_ok_and(|it| ProfileBaseline::parse(&it).is_err());
         assert!(!is_other, "{file} is no baseline of a profile, so it was not replaced; name another file");
 
         let (hunt, plans) = (self.hunt, &self.plans);
@@ -104,7 +105,7 @@ impl<'a> Gate<'a> {
             Some(examine(&plans.get(&seed).cloned().unwrap_or_else(|| hunt.hunter().plan(seed))))
         });
         let causes = self.failures.causes();
-        let baseline = Baseline::of(&self.extent, &self.failures, &causes);
+        let baseline = ProfileBaseline::of(&self.extent, &self.failures, &causes);
         std::fs::write(file, baseline.text())
             .unwrap_or_else(|error| panic!("{file} can't be written: {error}"));
 

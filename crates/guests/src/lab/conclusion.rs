@@ -15,7 +15,7 @@ use squall_judges::report::format::counted;
 /// What has become of a part.
 pub(super) struct Outcome {
     pub(super) name: &'static str,
-    pub(super) result: Standing,
+    pub(super) result: PartResult,
     /// The same for people.
     pub(super) text: String,
     pub(super) runs: u64,
@@ -23,7 +23,7 @@ pub(super) struct Outcome {
 
 /// Whether a part has passed its test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(super) enum PartResult {
     Holds,
     Fails,
     /// Nothing failed with the few seeds that the user has chosen.
@@ -36,7 +36,7 @@ pub(super) enum Standing {
 impl Outcome {
     /// A part that was left out for this reason.
     pub(super) fn not_tested(part: Part, why: &str) -> Self {
-        Self { name: name_of(part), result: Standing::NotTested, text: why.into(), runs: 0 }
+        Self { name: name_of(part), result: PartResult::NotTested, text: why.into(), runs: 0 }
     }
 
     /// The outcome of a part whose seeds have been tried. `missed` counts the course's limits that the
@@ -46,18 +46,19 @@ impl Outcome {
 
         // A part holds only if nothing was wrong in enough runs, and enough of them put it to the test.
         let (result, text) = match &hunted.failing_seed {
-            Some(failing) => (Standing::Fails, format!("FAILS with seed {}", failing.seed)),
+            Some(failing) => (PartResult::Fails, format!("FAILS with seed {}", failing.seed)),
             None if missed > 0 => (
-                Standing::Fails,
+                PartResult::Fails,
                 format!("MISSES {} of the course; no other failure in {runs}", counted(missed, "demand")),
             ),
             None if hunted.runs < FEWEST_RUNS => {
-                (Standing::Sampled, format!("no failure in {runs}, too few to hold"))
+                (PartResult::Sampled, format!("no failure in {runs}, too few to hold"))
             }
-            None if hunted.reaching < FEWEST_REACHING => {
-                (Standing::Undecided, format!("no verdict: {} of {runs} had {}", hunted.reaching, goal(part)))
-            }
-            None => (Standing::Holds, format!("holds in {runs}")),
+            None if hunted.reaching < FEWEST_REACHING => (
+                PartResult::Undecided,
+                format!("no verdict: {} of {runs} had {}", hunted.reaching, goal(part)),
+            ),
+            None => (PartResult::Holds, format!("holds in {runs}")),
         };
 
         Self { name: name_of(part), result, text, runs: hunted.runs }
@@ -66,18 +67,18 @@ impl Outcome {
     /// The colour of its line.
     pub(super) const fn style(&self) -> Style {
         match self.result {
-            Standing::Holds => GOOD,
-            Standing::Fails => BAD,
+            PartResult::Holds => GOOD,
+            PartResult::Fails => BAD,
             _ => ODD,
         }
     }
 
     fn json(&self) -> Value {
         let result = match self.result {
-            Standing::Holds => "holds",
-            Standing::Fails => "fails",
-            Standing::Sampled | Standing::Undecided => "no verdict",
-            Standing::NotTested => "not tested",
+            PartResult::Holds => "holds",
+            PartResult::Fails => "fails",
+            PartResult::Sampled | PartResult::Undecided => "no verdict",
+            PartResult::NotTested => "not tested",
         };
         json!({ "part": self.name, "result": result, "text": self.text, "runs": self.runs })
     }
@@ -228,8 +229,8 @@ impl Conclusion {
         match &self.failure {
             Some((_, verdict)) => *verdict,
             None if !self.missed.is_empty() => RunVerdict::Expectation,
-            None if self.last(Standing::Undecided).is_some() => RunVerdict::Undecided,
-            None if self.parts.iter().all(|part| part.result == Standing::NotTested) => RunVerdict::Vacuous,
+            None if self.last(PartResult::Undecided).is_some() => RunVerdict::Undecided,
+            None if self.parts.iter().all(|part| part.result == PartResult::NotTested) => RunVerdict::Vacuous,
             None => RunVerdict::Pass,
         }
     }
@@ -273,17 +274,17 @@ impl Conclusion {
 
     /// The last line of a test in which no part has failed. It claims no more than the weakest part shows.
     fn without_failure(&self) -> String {
-        if let Some(Outcome { name, .. }) = self.last(Standing::Undecided) {
+        if let Some(Outcome { name, .. }) = self.last(PartResult::Undecided) {
             format!(
                 "No verdict on the part `{name}`: nothing failed, but fewer than {FEWEST_REACHING} runs \
                  reached what it is about."
             )
-        } else if self.last(Standing::Sampled).is_some() {
+        } else if self.last(PartResult::Sampled).is_some() {
             format!(
                 "No failure with these seeds. A part holds only after {FEWEST_RUNS} runs: test it without \
                  seeds."
             )
-        } else if let Some(Outcome { name, .. }) = self.last(Standing::Holds) {
+        } else if let Some(Outcome { name, .. }) = self.last(PartResult::Holds) {
             format!("No failure up to the part `{name}`. A longer test finds more: --for 10m")
         } else {
             "Nothing was tested.".into()
@@ -291,7 +292,7 @@ impl Conclusion {
     }
 
     /// The last part with this result.
-    fn last(&self, result: Standing) -> Option<&Outcome> {
+    fn last(&self, result: PartResult) -> Option<&Outcome> {
         self.parts.iter().rfind(|part| part.result == result)
     }
 

@@ -17,7 +17,7 @@ use super::laggards::{Laggard, Laggards};
 use super::lags::{LagSpan, Lags};
 use super::leadership::{Change, Places};
 use super::ledger::Ledger;
-use super::phases::{Course, LedPhase};
+use super::phases::{Disruptions, LedPhase};
 use super::pre_votes::PreVotes;
 use super::service::{Account, Failing, Log, NOTICEABLE_WAIT, Served};
 use super::standstills::{Standstill, Standstills};
@@ -222,8 +222,11 @@ impl Metrics {
 
     /// The phases under a leader, in a run with these elections that ended at `end`.
     pub(crate) fn led_phases(&self, elections: &[Election], end: Time) -> Vec<LedPhase> {
-        let course =
-            Course { elections, standstills: &self.all_standstills(end), long_standstill: self.threshold };
+        let course = Disruptions {
+            elections,
+            standstills: &self.all_standstills(end),
+            long_standstill: self.threshold,
+        };
         course.led_phases(&self.account(end))
     }
 

@@ -24,14 +24,14 @@ pub(crate) struct LedPhase {
 }
 
 /// What the cluster did in a run. Both lists are in order of time.
-pub(crate) struct Course<'a> {
+pub(crate) struct Disruptions<'a> {
     pub(crate) elections: &'a [Election],
     pub(crate) standstills: &'a [Standstill],
     /// A standstill above this length is a phase of its own, even if clients had no outage.
     pub(crate) long_standstill: Duration,
 }
 
-impl Course<'_> {
+impl Disruptions<'_> {
     /// The phases under a leader, in order of time.
     pub(crate) fn led_phases(&self, account: &Account<'_>) -> Vec<LedPhase> {
         let window = |(from, to)| Window { from, to };

@@ -2,7 +2,7 @@
 //! about.
 
 use super::help::Help;
-use super::path::{Step, display};
+use super::path::{PathSegment, display};
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -126,26 +126,30 @@ pub(super) struct Mistake {
 
 impl<'t> Document<'t> {
     /// The value that these steps lead to.
-    pub(super) fn value(&self, steps: &[Step<'_>]) -> Option<&Value<'t>> {
+    pub(super) fn value(&self, steps: &[PathSegment<'_>]) -> Option<&Value<'t>> {
         let mut here = &self.root;
         for step in steps {
             here = match step {
-                Step::Field(name) => here.field(name)?,
-                Step::Item(index) | Step::Entry(_, index) => here.item(*index)?,
-                Step::Key => here,
+                PathSegment::Field(name) => here.field(name)?,
+                PathSegment::Item(index) | PathSegment::Entry(_, index) => here.item(*index)?,
+                PathSegment::Key => here,
             };
         }
         Some(here)
     }
 
     /// Where the value stands that these steps lead to, or its key if they end with that.
-    pub(super) fn place(&self, steps: &[Step<'_>]) -> Option<Range<usize>> {
+    pub(super) fn place(&self, steps: &[PathSegment<'_>]) -> Option<Range<usize>> {
         let value = self.value(steps)?;
-        Some(if steps.last() == Some(&Step::Key) { value.key_place.clone() } else { value.place.clone() })
+        Some(if steps.last() == Some(&PathSegment::Key) {
+            value.key_place.clone()
+        } else {
+            value.place.clone()
+        })
     }
 
     /// How many of these steps lead to a value that the text has.
-    pub(super) fn written_steps(&self, steps: &[Step<'_>]) -> usize {
+    pub(super) fn written_steps(&self, steps: &[PathSegment<'_>]) -> usize {
         (0..=steps.len()).rev().find(|&length| self.value(&steps[..length]).is_some()).unwrap_or(0)
     }
 
@@ -154,8 +158,8 @@ impl<'t> Document<'t> {
         let (mut steps, mut here) = (Vec::new(), &self.root);
         while let Some((index, item)) = here.item_at(place) {
             match (&item.key, &here.content) {
-                (Some(key), _) => steps.push(Step::Field(key)),
-                (None, Content::Square(_)) => steps.push(Step::Item(index)),
+                (Some(key), _) => steps.push(PathSegment::Field(key)),
+                (None, Content::Square(_)) => steps.push(PathSegment::Item(index)),
                 (None, _) => {}
             }
             here = item;
@@ -172,7 +176,7 @@ impl<'t> Document<'t> {
 
     /// Where a field can be put into the struct that these steps lead to, or into the one that it wraps, and
     /// whether it is the first there: otherwise a comma goes before it.
-    pub(super) fn room(&self, steps: &[Step<'_>]) -> Option<(usize, bool)> {
+    pub(super) fn room(&self, steps: &[PathSegment<'_>]) -> Option<(usize, bool)> {
         let mut value = self.value(steps)?;
         while let Some(inner) = value.wrapped() {
             value = inner;
@@ -198,7 +202,7 @@ mod tests {
 
     #[test]
     fn fields_and_items_are_found_with_their_places_and_paths() {
-        use Step::{Field, Item};
+        use PathSegment::{Field, Item};
         let text = r##"#![enable(x)] Top(a: 1, r#b: [x, Y("(]", 'c'), /* a: 2 */ (z: r#"")"#)], // c: 3
             c: Some((d: '\'', e: "]")), "f": {"g": (1, 2,)}, h: Wrap(Inner(i: -1.5)))"##;
         let document = Document::new(text);

@@ -425,8 +425,10 @@ mod tests {
             "(a: [1, 2 'é'",
         ] {
             let document = Document::new(text);
-            let place =
-                document.place(&[super::super::path::Step::Field("a"), super::super::path::Step::Item(1)]);
+            let place = document.place(&[
+                super::super::path::PathSegment::Field("a"),
+                super::super::path::PathSegment::Item(1),
+            ]);
             assert_eq!(place.map(|place| &text[place]), Some("2"), "{text}");
             assert!(document.mistake.is_some(), "{text}");
         }

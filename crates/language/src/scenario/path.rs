@@ -8,7 +8,7 @@ pub(super) enum Path<'a> {
     /// The scenario as a whole.
     Root,
     /// One step further than another path.
-    Below(&'a Path<'a>, Step<'a>),
+    Below(&'a Path<'a>, PathSegment<'a>),
 }
 
 pub(super) const CLUSTER: Path<'_> = Path::Root.field("cluster");
@@ -22,7 +22,7 @@ pub(super) const EXPECT: Path<'_> = Path::Root.field("expect");
 
 /// One link of a path, as the locator follows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Step<'a> {
+pub(super) enum PathSegment<'a> {
     /// Into the field of this name.
     Field(&'a str),
     /// Into the element at this place, from 0.
@@ -36,26 +36,26 @@ pub(super) enum Step<'a> {
 impl<'a> Path<'a> {
     /// The field `name` of what stands here.
     pub(super) const fn field(&'a self, name: &'a str) -> Self {
-        Self::Below(self, Step::Field(name))
+        Self::Below(self, PathSegment::Field(name))
     }
 
     /// The element `index` of what stands here.
     pub(super) fn item(&'a self, index: usize) -> Self {
-        Self::Below(self, Step::Item(index))
+        Self::Below(self, PathSegment::Item(index))
     }
 
     /// The entry `index` of what stands here, of this key.
     pub(super) fn entry(&'a self, key: &'a str, index: usize) -> Self {
-        Self::Below(self, Step::Entry(key, index))
+        Self::Below(self, PathSegment::Entry(key, index))
     }
 
     /// The name of what stands here.
     pub(super) fn key(&'a self) -> Self {
-        Self::Below(self, Step::Key)
+        Self::Below(self, PathSegment::Key)
     }
 
     /// The links from the root on.
-    pub(super) fn steps(&self) -> Vec<Step<'a>> {
+    pub(super) fn steps(&self) -> Vec<PathSegment<'a>> {
         let Self::Below(parent, step) = self else { return Vec::new() };
         let mut steps = parent.steps();
         steps.push(*step);
@@ -64,14 +64,14 @@ impl<'a> Path<'a> {
 }
 
 /// Steps as people read them: `faults[0].do.groups`.
-pub(super) fn display(steps: &[Step<'_>]) -> String {
+pub(super) fn display(steps: &[PathSegment<'_>]) -> String {
     let mut text = String::new();
     for step in steps {
         match step {
-            Step::Field(name) if text.is_empty() => text.push_str(name),
-            Step::Field(name) | Step::Entry(name, _) => text.push_str(&format!(".{name}")),
-            Step::Item(index) => text.push_str(&format!("[{index}]")),
-            Step::Key => {}
+            PathSegment::Field(name) if text.is_empty() => text.push_str(name),
+            PathSegment::Field(name) | PathSegment::Entry(name, _) => text.push_str(&format!(".{name}")),
+            PathSegment::Item(index) => text.push_str(&format!("[{index}]")),
+            PathSegment::Key => {}
         }
     }
     text
@@ -84,7 +84,7 @@ impl fmt::Display for Path<'_> {
 }
 
 /// The steps of a field's path, as errors write it: `faults[0].at`.
-pub(super) fn parsed(path: &str) -> Option<Vec<Step<'_>>> {
+pub(super) fn parsed(path: &str) -> Option<Vec<PathSegment<'_>>> {
     let mut steps = Vec::new();
     for part in path.split('.') {
         let (name, items) = part.split_at(part.find('[').unwrap_or(part.len()));
@@ -92,9 +92,9 @@ pub(super) fn parsed(path: &str) -> Option<Vec<Step<'_>>> {
         if name.is_empty() || !name.chars().all(is_name) {
             return None;
         }
-        steps.push(Step::Field(name));
+        steps.push(PathSegment::Field(name));
         for item in items.split_terminator(']') {
-            steps.push(Step::Item(item.strip_prefix('[')?.parse().ok()?));
+            steps.push(PathSegment::Item(item.strip_prefix('[')?.parse().ok()?));
         }
         if !items.is_empty() && !items.ends_with(']') {
             return None;
@@ -113,7 +113,10 @@ mod tests {
         let second = faults.item(2);
         let action = second.field("do");
         assert_eq!(action.to_string(), "faults[2].do");
-        assert_eq!(action.steps(), [Step::Field("faults"), Step::Item(2), Step::Field("do")]);
+        assert_eq!(
+            action.steps(),
+            [PathSegment::Field("faults"), PathSegment::Item(2), PathSegment::Field("do")]
+        );
         assert_eq!(Path::Root.to_string(), "");
     }
 }

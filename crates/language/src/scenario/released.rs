@@ -35,7 +35,7 @@ pub(super) fn keep_verdict(plan: &mut Plan, text: &str) {
     let is_finding = plan.found.as_ref().is_some_and(|found| is_at_most(&found.version, LAST_LENIENT));
 
     plan.allows_data_loss |= (script.is_some() || is_finding) && plan.can_lose_data();
-    plan.passes_untested = matches!(script, Some((Script::Resolved, _)));
+    plan.passes_untested = matches!(script, Some((WrittenRun::Resolved, _)));
 }
 
 /// Whether `like` brought no transport in this version.
@@ -67,17 +67,17 @@ fn is_at_most(version: &str, release: [u64; 3]) -> bool {
 
 /// A run that Squall has written down as a scenario.
 #[derive(Clone, Copy)]
-enum Script {
+enum WrittenRun {
     Resolved,
     Shrunk,
 }
 
 /// What the comment at the head of a text says that it is, and which version has written it.
-fn writer_of_script(text: &str) -> Option<(Script, &str)> {
+fn writer_of_script(text: &str) -> Option<(WrittenRun, &str)> {
     let mut head = text.lines().map(str::trim).take_while(|line| line.starts_with("//"));
     let script = match head.next()? {
-        first if first.ends_with(", every fault as it happened.") => Script::Resolved,
-        first if first.starts_with("// Shrunk from ") && first.contains(" with seed ") => Script::Shrunk,
+        first if first.ends_with(", every fault as it happened.") => WrittenRun::Resolved,
+        first if first.starts_with("// Shrunk from ") && first.contains(" with seed ") => WrittenRun::Shrunk,
         _ => return None,
     };
     Some((script, head.find_map(|line| line.strip_prefix("// version: ")).unwrap_or(UNNAMED)))

@@ -3,7 +3,7 @@
 //! A *row* is a series of campaigns by one member. A *refusal* is a line in which another member denies it a
 //! vote because that member still has a leader. So a refusal proves that the request arrived.
 
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::history::History;
 use super::office::Office;
 use super::outages::TIMEOUTS_TO_CAMPAIGN;
@@ -107,7 +107,7 @@ impl<'a> Row<'a> {
         // If the leader hears the member, their link fails in one direction only.
         if let Some(Refusals { first, is_link_working: true }) = by_leader {
             let summary = format!("{name} did not hear {leader}, although {leader} heard it");
-            return self.blame(Verdict::likely(Cause::Link, summary), &[Some(first), self.unreachable()]);
+            return self.blame(Attribution::likely(Cause::Link, summary), &[Some(first), self.unreachable()]);
         }
 
         // If only followers hear it, the link to the leader fails. That is shown if the leader's log lacks
@@ -115,7 +115,7 @@ impl<'a> Row<'a> {
         if let Some(Refusals { first, is_link_working: true }) = by_followers {
             let is_shown = self.has_log_of_leader() && self.just_before(Fact::Started).is_none();
             let summary = format!("{name} did not hear {leader}, but reached a member that did");
-            let verdict = Verdict::shown_if(is_shown, Cause::Link, summary);
+            let verdict = Attribution::shown_if(is_shown, Cause::Link, summary);
             return self.blame(verdict, &[Some(first), self.unreachable()]);
         }
 
@@ -125,7 +125,7 @@ impl<'a> Row<'a> {
 
         let refusal = by_followers.or(by_leader).map(|refusals| refusals.first);
         let summary = format!("{name} did not hear {leader}: a pause of its own, or the network");
-        self.blame(Verdict::unknown(summary), &[refusal, self.unreachable()])
+        self.blame(Attribution::unknown(summary), &[refusal, self.unreachable()])
     }
 
     /// The explanation of a single campaign after a start or a slow sync.
@@ -137,12 +137,12 @@ impl<'a> Row<'a> {
 
         if let Some(started) = self.just_before(Fact::Started) {
             let summary = format!("{name} had just started, and not heard {} yet", self.name_of_leader());
-            return Some(self.blame(Verdict::likely(Cause::Start, summary), &[Some(started)]));
+            return Some(self.blame(Attribution::likely(Cause::Start, summary), &[Some(started)]));
         }
 
         let (sync, took) = self.history.slow_sync(self.member, self.first.time)?;
         let summary = format!("{name} had stalled for {took} in a sync");
-        Some(self.blame(Verdict::likely(Cause::Disk, summary), &[Some(sync)]))
+        Some(self.blame(Attribution::likely(Cause::Disk, summary), &[Some(sync)]))
     }
 
     /// The explanation if the member ran, and the logs of others lack its requests.
@@ -163,10 +163,10 @@ impl<'a> Row<'a> {
         let name = self.history.name(self.member);
         let verdict = if gave_up || has_log_of_follower {
             let summary = format!("{name} was cut off: it reached nobody, while the others had a leader");
-            Verdict::likely(Cause::Isolation, summary)
+            Attribution::likely(Cause::Isolation, summary)
         } else {
             let summary = format!("{name} and {} did not hear each other", self.name_of_leader());
-            Verdict::likely(Cause::Link, summary)
+            Attribution::likely(Cause::Link, summary)
         };
         Some(self.blame(verdict, &[self.unreachable()]))
     }
@@ -230,7 +230,7 @@ impl<'a> Row<'a> {
     }
 
     /// The explanation that blames the member. Its first and last campaign join the evidence.
-    fn blame(&self, verdict: Verdict, lines: &[Option<&'a Event>]) -> Explanation {
+    fn blame(&self, verdict: Attribution, lines: &[Option<&'a Event>]) -> Explanation {
         let lines = lines.iter().copied().chain([Some(self.first), Some(self.last)]);
         verdict.blaming(self.history, Some(self.member), lines)
     }

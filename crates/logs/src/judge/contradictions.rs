@@ -3,7 +3,7 @@
 //! No single line complains of these, and the complaints that they bring about name wrong causes. So a
 //! contradiction that holds when the logs end comes before all other findings.
 
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::downtime::Quorum;
 use super::history::History;
 use super::lives;
@@ -59,7 +59,7 @@ impl<'a> Quorum<'a, '_> {
             self.names(&members)
         );
         Some(Contradiction {
-            why: Verdict::shown(Cause::ClusterId, summary).blaming(
+            why: Attribution::shown(Cause::ClusterId, summary).blaming(
                 self.history,
                 None,
                 leaders.iter().map(|spell| Some(spell.line)),
@@ -89,7 +89,7 @@ impl<'a> Quorum<'a, '_> {
 
         let summary = format!("A snapshot was restored on {} only", self.names(&restored));
         Some(Contradiction {
-            why: Verdict::likely(Cause::ClusterId, summary).blaming(history, Some(restored[0]), [start]),
+            why: Attribution::likely(Cause::ClusterId, summary).blaming(history, Some(restored[0]), [start]),
             remedy: "Don't mix restored and old members, and keep the old data directories, which may have newer \
                 writes. Either restore the same snapshot into a new directory on every member, or stop the \
                 restored members and start the others with their old data.",
@@ -118,7 +118,7 @@ impl<'a> Quorum<'a, '_> {
             self.names(&members)
         );
         Some(Contradiction {
-            why: Verdict::likely(Cause::Address, summary).blaming(
+            why: Attribution::likely(Cause::Address, summary).blaming(
                 history,
                 members.first().copied(),
                 *lines.first()?,
@@ -151,7 +151,7 @@ fn copied_data(history: &History, present: &[&Event]) -> Option<Contradiction> {
         summary += &format!(", and {original} has crashed since");
     }
     Some(Contradiction {
-        why: Verdict::shown(Cause::Membership, summary).blaming(history, start.own, [Some(start), crash]),
+        why: Attribution::shown(Cause::Membership, summary).blaming(history, start.own, [Some(start), crash]),
         remedy: "Stop the copy. Never remove the copied id, which is the original's.",
         mimics: &[Cause::DamagedData, Cause::Address, Cause::Complaint, Cause::Link],
     })
@@ -180,7 +180,7 @@ fn mixed_timers(history: &History, present: &[&Event]) -> Option<Contradiction> 
         history.name(slow.own?)
     );
     Some(Contradiction {
-        why: Verdict::likely(Cause::Configuration, summary).blaming(
+        why: Attribution::likely(Cause::Configuration, summary).blaming(
             history,
             hasty.own,
             [slow, hasty, campaign].map(Some),

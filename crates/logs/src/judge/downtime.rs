@@ -7,7 +7,7 @@
 //! The first kind of period is a *gap*, and the second a *shortage*. A *spell* is a period in which one
 //! member was not serving. A period is *open* if it lasts until the logs end.
 
-use super::causes::{self, Answer, Verdict};
+use super::causes::{self, Answer, Attribution};
 use super::history::History;
 use super::lives;
 use super::office::{Office, Voters};
@@ -381,7 +381,7 @@ impl<'a> Quorum<'a, '_> {
             true => "The only voter was shut down by a signal",
             false => "The only voter was shut down",
         };
-        let verdict = Verdict::shown(Cause::MemberDown, summary.into());
+        let verdict = Attribution::shown(Cause::MemberDown, summary.into());
         Some(verdict.blaming(self.history, Some(spell.member), [Some(spell.line)]))
     }
 
@@ -415,7 +415,7 @@ impl<'a> Quorum<'a, '_> {
         let summary = format!("There was no quorum, with {}", self.describe(away));
         let blamed = stalled.or(sealed).map(|spell| spell.member).or(last_leader);
         let lines = away.iter().take(MOST_CITED).map(|spell| Some(spell.line));
-        Verdict::shown_if(is_shown, cause, summary).blaming(self.history, blamed, lines)
+        Attribution::shown_if(is_shown, cause, summary).blaming(self.history, blamed, lines)
     }
 
     /// The spells of all voters, if they went down together at about this time, and none was back before the
@@ -495,7 +495,7 @@ impl<'a> Quorum<'a, '_> {
             if spell.is_exact { Some(spell.line) } else { start }
         };
         let is_shown = away.iter().all(|spell| spell.source == Source::OwnLog);
-        let verdict = Verdict::shown_if(is_shown, Cause::AllDown, summary.into());
+        let verdict = Attribution::shown_if(is_shown, Cause::AllDown, summary.into());
         verdict.blaming(history, None, away.iter().take(MOST_CITED).map(line))
     }
 
@@ -516,6 +516,6 @@ impl<'a> Quorum<'a, '_> {
             summary += &format!(". That was lost with {}", self.describe(&others));
         }
         let lines = [Some(last.line), Some(spell.line)];
-        Some(Verdict::shown(Cause::Membership, summary).blaming(history, Some(spell.member), lines))
+        Some(Attribution::shown(Cause::Membership, summary).blaming(history, Some(spell.member), lines))
     }
 }

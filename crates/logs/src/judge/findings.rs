@@ -7,7 +7,7 @@
 //! `Rank` of a case, the better it explains the trouble.
 
 use super::advice::{self, Advice};
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::contradictions::Contradiction;
 use super::history::History;
 use super::states::{Source, Spell};
@@ -178,7 +178,7 @@ impl<'a> Cases<'a> {
     /// Adds that a member started without the data that it had.
     pub(super) fn add_empty_restart(&mut self, line: &Event, goes_on: bool) {
         let name = line.own.map_or("A member", |own| self.history.name(own));
-        let verdict = Verdict::shown(
+        let verdict = Attribution::shown(
             Cause::DamagedData,
             format!("{name} had been in the cluster, and started again without its data"),
         );
@@ -399,7 +399,7 @@ impl<'a> Cases<'a> {
 }
 
 /// What to say about the absence of a member, if its state is worth a finding.
-fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
+fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Attribution> {
     let name = history.name(spell.member);
     let is_in_own_log = spell.source == Source::OwnLog;
     let length = if !spell.is_exact || !history.has_times() {
@@ -412,46 +412,48 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
 
     let verdict = match spell.state {
         _ if spell.line.is_start_timeout() => {
-            Verdict::shown(Cause::MemberDown, format!("systemd ended {name} at its start timeout"))
+            Attribution::shown(Cause::MemberDown, format!("systemd ended {name} at its start timeout"))
         }
         State::Down if spell.line.fact == Fact::Stopping => {
-            Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
+            Attribution::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
         }
         State::Down
             if !is_in_own_log && (!spell.is_open || history.last_of(spell.member, spell.from).is_none()) =>
         {
-            Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
+            Attribution::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
         }
-        State::Down if spell.line.text.contains("code=exited") => {
-            Verdict::shown(Cause::MemberDown, format!("{name} exited with an error, and was down{length}"))
-        }
+        State::Down if spell.line.text.contains("code=exited") => Attribution::shown(
+            Cause::MemberDown,
+            format!("{name} exited with an error, and was down{length}"),
+        ),
         State::Down => {
             let summary = format!("{name} was killed or crashed, and was down{length}");
-            Verdict::shown_if(is_in_own_log, Cause::MemberDown, summary)
+            Attribution::shown_if(is_in_own_log, Cause::MemberDown, summary)
         }
         State::FailingToStart => {
-            Verdict::shown(Cause::MemberDown, format!("{name} exited soon after each start"))
+            Attribution::shown(Cause::MemberDown, format!("{name} exited soon after each start"))
         }
 
         State::Sealed if may_still_unseal(spell) => {
-            Verdict::likely(Cause::Sealed, format!("{name} has just started, and is not unsealed yet"))
+            Attribution::likely(Cause::Sealed, format!("{name} has just started, and is not unsealed yet"))
         }
         State::Sealed if lives::is_start_of_vault(spell.line) => {
-            Verdict::shown(Cause::Sealed, format!("{name} started, and stayed sealed{length}"))
+            Attribution::shown(Cause::Sealed, format!("{name} started, and stayed sealed{length}"))
         }
-        State::Sealed => Verdict::shown(Cause::Sealed, format!("{name} was sealed{length}")),
+        State::Sealed => Attribution::shown(Cause::Sealed, format!("{name} was sealed{length}")),
 
         State::Silent => {
             let summary = format!("{name} did not answer{length}: a pause, its machine or the network");
-            Verdict::likely(Cause::Silence, summary)
+            Attribution::likely(Cause::Silence, summary)
         }
-        State::CutOff => Verdict::likely(Cause::Link, format!("{name} could not be reached{length}")),
+        State::CutOff => Attribution::likely(Cause::Link, format!("{name} could not be reached{length}")),
 
-        State::InAnotherCluster => {
-            Verdict::shown(Cause::ClusterId, format!("{name} leads a cluster of its own beside the others"))
-        }
+        State::InAnotherCluster => Attribution::shown(
+            Cause::ClusterId,
+            format!("{name} leads a cluster of its own beside the others"),
+        ),
         State::Removed if spell.is_open => {
-            Verdict::shown(Cause::Membership, format!("{name} was removed from the cluster"))
+            Attribution::shown(Cause::Membership, format!("{name} was removed from the cluster"))
         }
         _ => return None,
     };

@@ -3,7 +3,7 @@
 //! A leader in office is no proof of service. Heartbeats go on over a link that is too slow for entries, and
 //! no timer runs out in a member that waits for its disk. Only the requests show such trouble.
 
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::downtime::Quorum;
 use super::history::History;
 use super::states::{Source, Spell};
@@ -192,13 +192,16 @@ pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>
     let timeout = timeout.filter(|_| history.system == System::Etcd);
 
     let verdict = if late_answer.is_some() {
-        Verdict::likely(Cause::Link, format!("{what}. The leader's answers came late, as over a slow link"))
+        Attribution::likely(
+            Cause::Link,
+            format!("{what}. The leader's answers came late, as over a slow link"),
+        )
     } else if timeout.is_some() {
-        Verdict::likely(Cause::Link, format!("{what}, while connections to peers timed out"))
+        Attribution::likely(Cause::Link, format!("{what}, while connections to peers timed out"))
     } else if has_waited(spell.line) && (history.system == System::Etcd || of_leader.is_some()) {
-        Verdict::likely(Cause::Disk, format!("{what}, as when a disk hangs"))
+        Attribution::likely(Cause::Disk, format!("{what}, as when a disk hangs"))
     } else {
-        Verdict::unknown(what)
+        Attribution::unknown(what)
     };
     verdict.blaming(history, Some(spell.member), [Some(spell.line), late_answer.or(timeout)])
 }
@@ -214,7 +217,7 @@ pub(super) fn explain_by_snapshot(history: &History, charge: &Charge<'_, '_>) ->
 
 /// The verdict for a member that was receiving a snapshot at this time, and the line that shows it. Only a
 /// leader sends one. A member of etcd serves nothing until it has applied the snapshot.
-pub(super) fn awaited_snapshot(history: &History, member: Id, time: Time) -> Option<(Verdict, &Event)> {
+pub(super) fn awaited_snapshot(history: &History, member: Id, time: Time) -> Option<(Attribution, &Event)> {
     let is_turn = |line: &&Event| {
         matches!(line.fact, Fact::ReceivingSnapshot | Fact::ReceivedSnapshot(_) | Fact::Started)
     };
@@ -232,7 +235,7 @@ pub(super) fn awaited_snapshot(history: &History, member: Id, time: Time) -> Opt
         history.name(member),
         history.name(line.peer?)
     );
-    Some((Verdict::shown_if(end.is_some(), Cause::Snapshot, summary), line))
+    Some((Attribution::shown_if(end.is_some(), Cause::Snapshot, summary), line))
 }
 
 /// A line in which a stuck follower of etcd got the leader's answer too late, while no disk was slow. A

@@ -16,7 +16,7 @@ use crate::cause::Cause;
 use crate::diagnosis::{FailedWrites, Finding, Outage, System};
 use crate::event::{Event, Fact, Id};
 use crate::known::Weight;
-use crate::state::{Standing, State};
+use crate::state::{State, StateAtEnd};
 use crate::text::listed;
 use crate::time::{MINUTE, Span, Time};
 use squall_core::collections::{SharedSort, SortedSet};
@@ -381,7 +381,7 @@ impl Quorum<'_, '_> {
         charges: &[Charge<'_, '_>],
         failed: &[FailedWrites],
         findings: &[Finding],
-    ) -> Standing {
+    ) -> StateAtEnd {
         let history = self.history;
         let mut separate_leaders: Vec<String> =
             self.separate_leaders().iter().map(|spell| history.name(spell.member).to_owned()).collect();
@@ -404,7 +404,7 @@ impl Quorum<'_, '_> {
         let voters = self.known_voters();
         let spare_failures = voters.filter(|_| can_write).and_then(|voters| self.spare_failures(voters));
 
-        Standing {
+        StateAtEnd {
             can_write: answer.can_write,
             is_healthy: can_write && is_all_well && self.has_all_logs(),
             leader: self.office.leader(history.end()).map(|leader| history.name(leader).to_owned()),

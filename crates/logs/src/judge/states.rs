@@ -82,13 +82,13 @@ impl<'a> Spell<'a> {
 
 /// A state of a member, which lasts until its next step.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Step<'a> {
+pub(super) struct StateChange<'a> {
     pub(super) from: Time,
     pub(super) state: State,
     pub(super) spell: Option<Spell<'a>>,
 }
 
-impl Step<'_> {
+impl StateChange<'_> {
     /// Whether it has the same state as an earlier step, and no new spell.
     fn continues(&self, earlier: &Self) -> bool {
         let start_of_spell = |step: &Self| step.spell.map(|spell| spell.from);
@@ -98,7 +98,7 @@ impl Step<'_> {
 
 /// The steps of each member.
 pub(super) struct States<'a> {
-    pub(super) steps: Vec<Vec<Step<'a>>>,
+    pub(super) steps: Vec<Vec<StateChange<'a>>>,
 }
 
 /// What states are made from.
@@ -163,7 +163,7 @@ impl<'a> States<'a> {
     }
 
     /// The step of a member at a time.
-    pub(super) fn at(&self, member: Id, time: Time) -> Option<&Step<'a>> {
+    pub(super) fn at(&self, member: Id, time: Time) -> Option<&StateChange<'a>> {
         let steps = self.steps.get(member)?;
         steps[..steps.partition_point(|step| step.from <= time)].last()
     }
@@ -342,7 +342,7 @@ impl<'a> Sources<'a, '_> {
     ///
     /// A follower that is silent from 10 s to 40 s and down from 20 s to 30 s has five steps: serving,
     /// silent, down, silent, serving.
-    fn steps(&self, member: Id, spells: &[Spell<'a>]) -> Vec<Step<'a>> {
+    fn steps(&self, member: Id, spells: &[Spell<'a>]) -> Vec<StateChange<'a>> {
         assert!(spells.iter().all(|spell| spell.member == member), "the spells are the member's own");
         let unfinished_start = lives::start_without_leader(self.history, member);
 
@@ -351,7 +351,7 @@ impl<'a> Sources<'a, '_> {
         coming.sort_shared_by_key(|spell| std::cmp::Reverse(spell.from));
         let mut current = Vec::new();
 
-        let mut steps: Vec<Step<'a>> = Vec::new();
+        let mut steps: Vec<StateChange<'a>> = Vec::new();
         for from in self.turning_points(member, spells, unfinished_start) {
             while let Some(begun) = coming.pop_if(|spell| spell.from <= from) {
                 current.push(begun);
@@ -372,7 +372,7 @@ impl<'a> Sources<'a, '_> {
                 state = State::Unknown;
             }
 
-            let step = Step { from, state, spell: spell.copied() };
+            let step = StateChange { from, state, spell: spell.copied() };
             if !steps.last().is_some_and(|last| step.continues(last)) {
                 steps.push(step);
             }

@@ -5,7 +5,7 @@
 //! serving. A period is *open* if it lasts until the logs end.
 
 use super::campaigns::{self, longest_wait};
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::contradictions::Contradiction;
 use super::downtime::{Quorum, outage_at};
 use super::findings::{self, Cases};
@@ -227,7 +227,7 @@ impl<'a> Troubles<'a> {
             let last = |is_sought: fn(Fact) -> bool| {
                 history.near(start.time, Time::LAST).rfind(|line| is_sought(line.fact))
             };
-            let verdict = Verdict::unknown("The members run again, but elect no leader".into());
+            let verdict = Attribution::unknown("The members run again, but elect no leader".into());
             let lines = [last(Fact::is_failed_connection), last(Fact::is_campaign).or(Some(start))];
             outage.kept_going_by = Some(verdict.blaming(history, None, lines));
         }

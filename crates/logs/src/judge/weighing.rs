@@ -8,7 +8,7 @@
 //! pattern and peer, in *runs* of lines that follow each other closely.
 
 use super::advice::{self, Advice};
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::complaints::Group;
 use super::history::{History, NEAR};
 use super::lives;
@@ -272,7 +272,7 @@ impl<'a> Scales<'a, '_> {
         }
 
         let summary = format!("A caller, perhaps just a stray client, fails its handshakes. {}", row.means);
-        let why = Verdict::unknown(summary).citing(self.history, group.own, &[group.quote]);
+        let why = Attribution::unknown(summary).citing(self.history, group.own, &[group.quote]);
         Some(Charge {
             group,
             rank: if self.is_in_doubt { Rank::Effect } else { Rank::Nothing },
@@ -645,27 +645,27 @@ impl<'a> Scales<'a, '_> {
         let about = group.peer.map_or(String::new(), |peer| format!(" about {}", history.name(peer)));
 
         let verdict = if let Some(row) = row.filter(|row| row.cause == Cause::Unknown) {
-            Verdict::unknown(row.means.to_owned())
+            Attribution::unknown(row.means.to_owned())
         } else if let Some(row) = row {
             // A complaint about a peer is about the cluster. Others may be about some client.
             // A name is at fault only if its member ran.
             let is_telling =
                 |peer| row.cause != Cause::Resolution || history.covers(peer, group.first + history.timeout);
             let is_shown = rank == Rank::Harm || (rank == Rank::Stated && group.peer.is_some_and(is_telling));
-            Verdict::shown_if(is_shown && !row.may_mislead, row.cause, row.means.to_owned())
+            Attribution::shown_if(is_shown && !row.may_mislead, row.cause, row.means.to_owned())
         } else if rank >= Rank::LastWords {
             // Any script around the server can print a line without a time.
             let is_of_server = group.runs[0].is_timed || group.quote.text.starts_with("panic: ");
-            Verdict::shown_if(is_of_server, Cause::Complaint, format!("{name} exited with this message"))
+            Attribution::shown_if(is_of_server, Cause::Complaint, format!("{name} exited with this message"))
         } else if rank == Rank::Forerunner {
-            Verdict::likely(
+            Attribution::likely(
                 Cause::Complaint,
                 format!("{name} logged this{about} just before the problem began"),
             )
         } else if group.goes_on && group.count > 1 {
-            Verdict::likely(Cause::Complaint, format!("{name} logs this{about} until the logs end"))
+            Attribution::likely(Cause::Complaint, format!("{name} logs this{about} until the logs end"))
         } else {
-            Verdict::likely(Cause::Complaint, format!("{name} logged this{about}"))
+            Attribution::likely(Cause::Complaint, format!("{name} logged this{about}"))
         };
 
         // A failed call happened to the member that was called.
@@ -701,7 +701,7 @@ impl<'a> Scales<'a, '_> {
 
         let name = if known.name == new { "A member" } else { &known.name };
         let summary = format!("{name} now runs at {new}, but the others still call it at {old}");
-        let why = Verdict::shown(Cause::Address, summary).citing(history, Some(peer), &[group.quote]);
+        let why = Attribution::shown(Cause::Address, summary).citing(history, Some(peer), &[group.quote]);
         Some((why, advice::of_cause(history, Cause::Address, group.goes_on)))
     }
 }

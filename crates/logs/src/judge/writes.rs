@@ -4,7 +4,7 @@
 //! the one that writes its log: if its disk hangs it stays in office, and the only trace is that writes give
 //! up waiting for that thread.
 
-use super::causes::Verdict;
+use super::causes::Attribution;
 use super::complaints::Episode;
 use super::downtime::{Quorum, outage_at};
 use super::history::History;
@@ -134,7 +134,7 @@ fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedW
     let leader = reign.map(|reign| reign.leader);
     let name = leader.map_or("the leader", |leader| history.name(leader));
     let summary = format!("{name} stayed in office but took no writes, as when its disk hangs");
-    let why = Verdict::likely(Cause::Disk, summary).blaming(history, leader, [Some(first), Some(last)]);
+    let why = Attribution::likely(Cause::Disk, summary).blaming(history, leader, [Some(first), Some(last)]);
     let goes_on = history.end() - last.time < RECENT;
     FailedWrites { from, length, goes_on, why: Explanation { lasted: Some(length), ..why } }
 }

@@ -7,7 +7,7 @@
 //! proposed as a closure that changes a copy of the plan. A plan lists the actions of an operator among its
 //! `faults`.
 
-use super::case::{Case, REACTION, Step, action_at, is_down_for_good, rounded};
+use super::case::{Case, Intervention, REACTION, action_at, is_down_for_good, rounded};
 use super::proposals::Proposals;
 use super::script::is_maintenance;
 use super::suspects::{Culprit, Suspect, Suspects};
@@ -77,7 +77,7 @@ fn hand_over(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     let Some(successor) = case.successor(at) else { return };
 
     let name = format!("a handover from {} to {successor} at {at}", case.suspect.node);
-    proposals.add(case.kind(Step::HandOver), name, Cost::default().and_election(), |plan| {
+    proposals.add(case.kind(Intervention::HandOver), name, Cost::default().and_election(), |plan| {
         plan.faults.push(action_at(at, Action::Transfer(Target::Node(successor))));
     });
 }
@@ -126,7 +126,7 @@ fn drain(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     } else {
         Cost::new(Burden::Foresight, "a health check that turns them away before the fault begins")
     };
-    proposals.add(case.kind(Step::Drain), format!("clients kept away from {node}"), cost, |plan| {
+    proposals.add(case.kind(Intervention::Drain), format!("clients kept away from {node}"), cost, |plan| {
         // Only groups have endpoints, so the clients outside of any become one.
         let Some(Clients { groups, .. }) = &mut plan.clients else { return };
         let count = clients.count.saturating_sub(groups.iter().map(|group| group.count).sum());
@@ -176,7 +176,7 @@ fn restart(case: &Case<'_>, proposals: &mut Proposals<'_>) {
         cost = cost.and(Burden::Risk, "it helps only if the new process does not hang too");
     }
 
-    proposals.add(case.kind(Step::Restart), name, cost, |plan| {
+    proposals.add(case.kind(Intervention::Restart), name, cost, |plan| {
         if is_stuck && let FaultSource::Fault(place) = fault.source {
             plan.faults[place as usize].end = End::Until(at);
         }

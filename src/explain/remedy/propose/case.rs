@@ -1,7 +1,7 @@
 //! One blamed node in a run that is over, and what an operator could have known about the cluster at each
 //! time: who led, who voted, who was healthy.
 //!
-//! `by_hand` and `planned_work` ask these questions to choose a [`Step`] and its time.
+//! `by_hand` and `planned_work` ask these questions to choose a [`Intervention`] and its time.
 
 use super::measures::Kind;
 use super::suspects::Suspect;
@@ -18,7 +18,7 @@ pub(super) const REACTION: Duration = Duration::from_secs(1);
 
 /// What an operator can do about a blamed node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Step {
+pub(crate) enum Intervention {
     /// Transfer its leadership to a healthy node.
     HandOver,
     Restart,
@@ -53,7 +53,7 @@ pub(super) struct Case<'a> {
 
 impl Case<'_> {
     /// The kind of the remedy that takes this step on the suspect.
-    pub(super) const fn kind(&self, step: Step) -> Kind {
+    pub(super) const fn kind(&self, step: Intervention) -> Kind {
         Kind::OnNode { step, culprit: self.suspect.culprit, rank: self.rank }
     }
 

@@ -9,7 +9,7 @@
 //!
 //! This file gathers the proposals, and orders their kinds by [`Precedence`]. Runs decide whether one helps.
 
-use super::case::Step;
+use super::case::Intervention;
 use super::proposals::Proposals;
 use super::suspects::{Culprit, Suspects};
 use super::{
@@ -66,9 +66,9 @@ pub(crate) enum Kind {
     /// Delays the operator's own work.
     PutOff,
     /// Acts on one of the nodes that are blamed for `culprit`. The node that did most harm has `rank` 0.
-    OnNode { step: Step, culprit: Culprit, rank: usize },
+    OnNode { step: Intervention, culprit: Culprit, rank: usize },
     /// Acts on all nodes that a culprit has hit; without one, on all that are lost.
-    OnAll { step: Step, culprit: Option<Culprit> },
+    OnAll { step: Intervention, culprit: Option<Culprit> },
     /// Ends all faults of this kind.
     Repair(ActionKind),
     /// Does the operator's own work at other times.

@@ -1,7 +1,7 @@
 //! Proposes to change the members because of a blamed node: to take it out, alone or with those that share
 //! its fate, to replace it, or to force a new cluster without it.
 
-use super::case::{Case, REACTION, Step, action_at, is_down_for_good, rounded};
+use super::case::{Case, Intervention, REACTION, action_at, is_down_for_good, rounded};
 use super::measures::Kind;
 use super::new_machine;
 use super::proposals::Proposals;
@@ -23,10 +23,10 @@ pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
         if case.back_from_planned_restart().is_none() {
             let Suspect { node, culprit, .. } = *case.suspect;
             let is_alike = |other: &Suspect<'_>| other.culprit == culprit;
-            let on_all = |culprit| Kind::OnAll { step: Step::TakeOut, culprit };
+            let on_all = |culprit| Kind::OnAll { step: Intervention::TakeOut, culprit };
             take_out(
                 case,
-                case.kind(Step::TakeOut),
+                case.kind(Intervention::TakeOut),
                 |other| is_alike(other) && other.node == node,
                 proposals,
             );
@@ -127,7 +127,7 @@ fn replace(case: &Case<'_>, at: Time, proposals: &mut Proposals<'_>) {
         cost = cost.and_one_down(case.members_at(at).voters.len());
     }
 
-    proposals.add(case.kind(Step::Replace), name, cost, |plan| {
+    proposals.add(case.kind(Intervention::Replace), name, cost, |plan| {
         *plan = with_spare;
 
         // These systems count a new member as a voter that is down, so the old one has to go first.
@@ -179,7 +179,7 @@ fn force_voters(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     let name = format!("a forced new cluster of {survivors}{role} at {at}");
     let cost = Cost::new(Burden::Data, "acknowledged writes may be lost")
         .and_voters(members.voters.len(), survivors.len());
-    proposals.add(Kind::OnAll { step: Step::ForceVoters, culprit: None }, name, cost, |plan| {
+    proposals.add(Kind::OnAll { step: Intervention::ForceVoters, culprit: None }, name, cost, |plan| {
         plan.faults.push(action_at(at, Action::ForceVoters(Target::Nodes(survivors))));
     });
 }

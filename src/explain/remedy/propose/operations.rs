@@ -5,7 +5,7 @@ use super::case::members_at;
 use super::measures::Kind;
 use super::proposals::Proposals;
 use super::schedule::Change;
-use super::script::{Step, operator_steps};
+use super::script::{OperatorStep, operator_steps};
 use super::settings::TENFOLD;
 use super::suspects::Suspects;
 use crate::explain::remedy::cost::{Burden, Cost};
@@ -99,7 +99,12 @@ pub(super) fn propose_to_wait(
 }
 
 /// Each time that all `voters` serve again sets the next of the `later` stops off.
-fn with_waits(plan: &Plan, first: &Step<'_>, later: &[&Step<'_>], voters: NodeSet) -> Option<Plan> {
+fn with_waits(
+    plan: &Plan,
+    first: &OperatorStep<'_>,
+    later: &[&OperatorStep<'_>],
+    voters: NodeSet,
+) -> Option<Plan> {
     let lasting = plan.cluster.raft.election_timeout.1;
     let event = Trigger::InState {
         state: NodeState::Serving,

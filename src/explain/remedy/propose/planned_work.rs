@@ -5,7 +5,7 @@
 //! operator's work among its `faults`, and `place` is the index of the blamed work there. Each alternative is
 //! proposed as a closure that changes a copy of the plan.
 
-use super::case::{Case, Step, action_at, rounded};
+use super::case::{Case, Intervention, action_at, rounded};
 use super::measures::Kind;
 use super::proposals::Proposals;
 use super::suspects::Culprit;
@@ -35,29 +35,39 @@ pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
         Action::AddVoter(target) => {
             let name = format!("{node} added as a learner");
             let cost = Cost::new(Burden::Slight, "it has to be promoted later");
-            proposals.add(case.kind(Step::AsLearner), name, cost, |plan| {
+            proposals.add(case.kind(Intervention::AsLearner), name, cost, |plan| {
                 plan.faults[place].action = Action::AddLearner(target);
             });
 
             let cost = Cost::new(Burden::Slight, "they have to be promoted later");
-            proposals.add(for_all(Step::AsLearner), "each new voter added as a learner", cost, |plan| {
-                for fault in &mut plan.faults {
-                    if let Action::AddVoter(target) = fault.action {
-                        fault.action = Action::AddLearner(target);
+            proposals.add(
+                for_all(Intervention::AsLearner),
+                "each new voter added as a learner",
+                cost,
+                |plan| {
+                    for fault in &mut plan.faults {
+                        if let Action::AddVoter(target) = fault.action {
+                            fault.action = Action::AddLearner(target);
+                        }
                     }
-                }
-            });
+                },
+            );
         }
 
         // A leader that just stops leaves the others to wait for their election timeouts.
         Action::Stop { target, hand_over: false } if case.suspect_leads(case.suspect.from) => {
             let name = format!("a handover before {node} is stopped");
-            proposals.add(case.kind(Step::HandOverFirst), name, Cost::default().and_election(), |plan| {
-                plan.faults[place].action = Action::Stop { target, hand_over: true };
-            });
+            proposals.add(
+                case.kind(Intervention::HandOverFirst),
+                name,
+                Cost::default().and_election(),
+                |plan| {
+                    plan.faults[place].action = Action::Stop { target, hand_over: true };
+                },
+            );
 
             proposals.add(
-                for_all(Step::HandOverFirst),
+                for_all(Intervention::HandOverFirst),
                 "a handover before each stop",
                 Cost::default().and_election(),
                 |plan| {
@@ -85,7 +95,7 @@ fn transfer_to_other_node(case: &Case<'_>, place: usize, proposals: &mut Proposa
 
     let name = format!("the handover at {} to {other} instead of {node}", rounded(at));
     let cost = Cost::new(Burden::Slight, format!("{node} does not lead"));
-    proposals.add(case.kind(Step::OtherSuccessor), name, cost, |plan| {
+    proposals.add(case.kind(Intervention::OtherSuccessor), name, cost, |plan| {
         plan.faults[place].action = Action::Transfer(Target::Node(other));
     });
 }
@@ -101,7 +111,7 @@ fn transfer_after_catching_up(case: &Case<'_>, place: usize, proposals: &mut Pro
 
     let name = format!("the handover to {node} put off until it has caught up, at {later}");
     let cost = Cost::new(Burden::Slight, format!("{node} leads later"));
-    proposals.add(case.kind(Step::LaterHandover), name, cost, |plan| {
+    proposals.add(case.kind(Intervention::LaterHandover), name, cost, |plan| {
         plan.faults[place].start = Start::At(later);
     });
 }
@@ -120,7 +130,7 @@ fn hand_over_before_work(case: &Case<'_>, place: usize, proposals: &mut Proposal
 
     let node = case.suspect.node;
     let name = format!("a handover to {successor} before {node} gives up its role");
-    proposals.add(case.kind(Step::HandOverFirst), name, Cost::default().and_election(), |plan| {
+    proposals.add(case.kind(Intervention::HandOverFirst), name, Cost::default().and_election(), |plan| {
         // Work that is aimed at "the leader" would hit the successor, so it has to name the node.
         if let Hits::Nodes(target) = plan.faults[place].action.hits_mut() {
             *target = Target::Node(node);

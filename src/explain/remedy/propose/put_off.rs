@@ -9,7 +9,7 @@
 use super::case::{REACTION, is_down_for_good, rounded};
 use super::measures::Kind;
 use super::proposals::Proposals;
-use super::script::{Step, name_of, operator_steps, without_faults};
+use super::script::{OperatorStep, name_of, operator_steps, without_faults};
 use super::suspects::Suspects;
 use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
@@ -43,7 +43,7 @@ pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, pro
 fn propose_to_wait(
     plan: &Plan,
     report: &Report,
-    steps: &[Step<'_>],
+    steps: &[OperatorStep<'_>],
     trouble: &Trouble<'_>,
     proposals: &mut Proposals<'_>,
 ) {
@@ -72,7 +72,11 @@ fn propose_to_wait(
 ///
 /// For example, the step stops n2 at 5 s, while n3 has been down since 2 s and catches up only at 9 s. This
 /// returns n3's crash, which is over at 9 s.
-fn longest_trouble_at<'a>(step: &Step<'_>, blamed: &[&'a FaultSpan], report: &Report) -> Option<Trouble<'a>> {
+fn longest_trouble_at<'a>(
+    step: &OperatorStep<'_>,
+    blamed: &[&'a FaultSpan],
+    report: &Report,
+) -> Option<Trouble<'a>> {
     let end_of_run = Time::ZERO + report.simulated;
     let mut troubles = Vec::new();
     for &fault in blamed {
@@ -130,7 +134,7 @@ fn awaits_repair(report: &Report, fault: &FaultSpan, at: Time) -> bool {
 /// out; the result is `None` if that breaks another fault or an expectation.
 ///
 /// With `resume` at 10 s, restarts of 1 s each at 4 s and 7 s move to 10 s and 13 s.
-fn with_steps_put_off(plan: &Plan, steps: &[Step<'_>], mut resume: Time) -> Option<Plan> {
+fn with_steps_put_off(plan: &Plan, steps: &[OperatorStep<'_>], mut resume: Time) -> Option<Plan> {
     let mut changed = plan.clone();
     let mut left_out = Vec::new();
     let mut delay = Duration::ZERO;

@@ -6,7 +6,7 @@ use super::case::{REACTION, action_at, is_down_for_good, leader_at, members_at, 
 use super::measures::Kind;
 use super::proposals::Proposals;
 use super::put_off::recovery_time;
-use super::script::{Step, name_of, operator_steps};
+use super::script::{OperatorStep, name_of, operator_steps};
 use super::suspects::Suspects;
 use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::ids::{NodeId, NodeSet};
@@ -34,12 +34,12 @@ struct Work<'a> {
     plan: &'a Plan,
     report: &'a Report,
     /// In order of time; at least one.
-    steps: Vec<Step<'a>>,
+    steps: Vec<OperatorStep<'a>>,
 }
 
 /// Proposes other schedules, if any step of the operator is blamed.
 pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
-    let is_blamed = |step: &Step<'_>| suspects.blames_fault(step.fault.source);
+    let is_blamed = |step: &OperatorStep<'_>| suspects.blames_fault(step.fault.source);
     let work = Work { plan, report, steps: operator_steps(report) };
     if !work.steps.iter().any(is_blamed) {
         return;
@@ -55,8 +55,9 @@ pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, pro
     add(Change::HandOverBeforeEach, work.hand_over_before_each());
     add(Change::RemoveBeforeEachStop, work.remove_before_each_stop());
 
-    let may_matter =
-        |pair: &&[Step<'_>]| pair[0].fault.action != pair[1].fault.action && pair.iter().any(is_blamed);
+    let may_matter = |pair: &&[OperatorStep<'_>]| {
+        pair[0].fault.action != pair[1].fault.action && pair.iter().any(is_blamed)
+    };
     for pair in work.steps.windows(2).filter(may_matter).take(MOST_SWAPS) {
         add(Change::Swap(pair[0].place), work.swapped(pair[0], pair[1]));
     }
@@ -111,7 +112,7 @@ impl Work<'_> {
     }
 
     /// The single nodes of a step of maintenance, the leader last. Any other step is one turn without a node.
-    fn turns(&self, step: &Step<'_>) -> Vec<Option<NodeId>> {
+    fn turns(&self, step: &OperatorStep<'_>) -> Vec<Option<NodeId>> {
         if step.downtime().is_none() {
             return vec![None];
         }
@@ -135,7 +136,7 @@ impl Work<'_> {
     }
 
     /// Two steps change their times, but keep their nodes.
-    fn swapped(&self, first: Step<'_>, second: Step<'_>) -> Option<Proposal> {
+    fn swapped(&self, first: OperatorStep<'_>, second: OperatorStep<'_>) -> Option<Proposal> {
         let mut changed = self.plan.clone();
         for (step, start) in [(first, second.from), (second, first.from)] {
             changed.faults[step.place] = aimed_at(only_node(&step), step.moved(self.plan, start)?);
@@ -203,12 +204,12 @@ impl Work<'_> {
     }
 
     /// The leader, if this step hit it.
-    fn hit_leader(&self, step: &Step<'_>) -> Option<NodeId> {
+    fn hit_leader(&self, step: &OperatorStep<'_>) -> Option<NodeId> {
         leader_at(self.report, step.from).filter(|leader| step.fault.nodes.contains(*leader))
     }
 }
 
-fn only_node(step: &Step<'_>) -> Option<NodeId> {
+fn only_node(step: &OperatorStep<'_>) -> Option<NodeId> {
     step.fault.nodes.iter().next().filter(|_| step.fault.nodes.len() == 1)
 }
 

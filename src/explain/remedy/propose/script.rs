@@ -9,14 +9,14 @@ use squall_judges::report::{FaultSpan, Report};
 
 /// A scripted step of the operator, as it happened in the run.
 #[derive(Clone, Copy)]
-pub(super) struct Step<'a> {
+pub(super) struct OperatorStep<'a> {
     /// Its index in the plan's faults.
     pub(super) place: usize,
     pub(super) from: Time,
     pub(super) fault: &'a FaultSpan,
 }
 
-impl Step<'_> {
+impl OperatorStep<'_> {
     /// For how long it keeps its nodes out of service; `None` unless it does, and they come back.
     pub(super) fn downtime(&self) -> Option<Duration> {
         let back = self.fault.to_ns.filter(|_| is_maintenance(self.fault))?;
@@ -47,13 +47,13 @@ impl Step<'_> {
 }
 
 /// The scripted steps that the operator made in a run, in order of time.
-pub(super) fn operator_steps(report: &Report) -> Vec<Step<'_>> {
+pub(super) fn operator_steps(report: &Report) -> Vec<OperatorStep<'_>> {
     let mut steps = Vec::new();
     for fault in report.faults.iter().filter(|fault| fault.action.is_planned() || is_maintenance(fault)) {
         if let FaultSource::Fault(place) = fault.source
             && let Some(from) = fault.from_ns
         {
-            steps.push(Step { place: place as usize, from: Time::from_nanos(from), fault });
+            steps.push(OperatorStep { place: place as usize, from: Time::from_nanos(from), fault });
         }
     }
     steps.sort_shared_by_key(|step| step.from);
@@ -61,7 +61,7 @@ pub(super) fn operator_steps(report: &Report) -> Vec<Step<'_>> {
 }
 
 /// One or more steps in words.
-pub(super) fn name_of(steps: &[Step<'_>]) -> String {
+pub(super) fn name_of(steps: &[OperatorStep<'_>]) -> String {
     let first = &steps[0].fault.name;
     match steps.len() - 1 {
         0 => first.clone(),

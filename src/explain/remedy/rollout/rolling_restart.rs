@@ -1,9 +1,9 @@
 //! Rehearses one rolling restart that gives all members of a real system's cluster new settings.
 //!
-//! While it lasts, some members have the old settings and some the new. A [`Script`] restarts the members in
-//! one order and up to one point of the way, and then upsets the leader. Each script runs with the change of
-//! settings, and is compared with the two *ends*: the same script with only the old settings, or only the
-//! new.
+//! While it lasts, some members have the old settings and some the new. A [`RestartOrder`] restarts the
+//! members in one order and up to one point of the way, and then upsets the leader. Each script runs with the
+//! change of settings, and is compared with the two *ends*: the same script with only the old settings, or
+//! only the new.
 //!
 //! **The restart holds unless the mixture breaks a rule of safety, or fares worse than both ends.** It also
 //! fails, without any run, if a leader's lease could outlast the election timeout of another member.
@@ -56,7 +56,7 @@ pub(super) struct RollingRestart<'a> {
 }
 
 /// What a rehearsal has shown.
-pub(super) enum Verdict {
+pub(super) enum RehearsalResult {
     /// Nothing went wrong. That is evidence only if clients were served.
     Holds {
         served_clients: bool,
@@ -76,7 +76,7 @@ enum Upset {
 }
 
 /// The course of one run. Node 1 leads at first.
-struct Script {
+struct RestartOrder {
     /// The members that are restarted, in order.
     restarted: Vec<NodeId>,
     /// What happens then, while the others wait for their turn.
@@ -98,10 +98,10 @@ const WORSE_SERVICE: &str = "clients are served worse on the way than with the o
 
 impl RollingRestart<'_> {
     /// Rehearses this restart, each script with these seeds; `None` if the runs were interrupted.
-    pub(super) fn rehearse(&self, seeds: &Range<u64>, runner: &Runner) -> Option<Verdict> {
+    pub(super) fn rehearse(&self, seeds: &Range<u64>, runner: &Runner) -> Option<RehearsalResult> {
         // Where lease and timeout are close, runs show a stale read only by luck. So that is calculated.
         if self.lets_lease_outlast_timeout() {
-            return Some(Verdict::Fails { objection: STALE_READS.into() });
+            return Some(RehearsalResult::Fails { objection: STALE_READS.into() });
         }
 
         // Under load entries stand in for heartbeats. Only an idle cluster shows that heartbeats are too
@@ -125,14 +125,14 @@ impl RollingRestart<'_> {
             let ends = if Setting::of(new) > Setting::of(old) { [new, old] } else { [old, new] };
             let run_end = |end| self.run_scripts(end, None, upset, seeds, runner);
             if let Some(&harm) = harms_beyond(&mixed, ends.into_iter().map(run_end))?.first() {
-                return Some(Verdict::Fails { objection: harm.into() });
+                return Some(RehearsalResult::Fails { objection: harm.into() });
             }
 
             if old.clients.is_some() {
                 served_clients &= mixed.0.iter().any(|trial| trial.done > 0);
             }
         }
-        Some(Verdict::Holds { served_clients })
+        Some(RehearsalResult::Holds { served_clients })
     }
 
     /// Whether a leader with the old settings or the new could answer reads after voters with the other
@@ -234,7 +234,7 @@ impl RollingRestart<'_> {
 
     /// A plan with the restarts and the upset of a script. Members come back with the settings of the plan
     /// `new`, or with their old ones if that is `None`.
-    fn scripted(&self, plan: &Plan, new: Option<&Plan>, script: &Script) -> Plan {
+    fn scripted(&self, plan: &Plan, new: Option<&Plan>, script: &RestartOrder) -> Plan {
         let timeout = self.longest_timeout();
         let mut plan = plan.clone();
 
@@ -291,7 +291,7 @@ fn exceeds(mixed: &Trials, end: &Trials, figure: Figure, margin: f64) -> bool {
 /// last in the others.
 ///
 /// With three voters and an upset there are four. They restart n1; n1 and n2; n3; and n3 and n2.
-fn scripts(voters: u32, upset: Option<Upset>) -> Vec<Script> {
+fn scripts(voters: u32, upset: Option<Upset>) -> Vec<RestartOrder> {
     let leader_first: Vec<NodeId> = (1..=voters).map(NodeId).collect();
     let leader_last: Vec<NodeId> = (1..=voters).rev().map(NodeId).collect();
 
@@ -309,7 +309,7 @@ fn scripts(voters: u32, upset: Option<Upset>) -> Vec<Script> {
             Upset::HandOver => Action::Transfer(Target::Node(order[0])),
         });
         for &count in &counts {
-            scripts.push(Script { restarted: order[..count as usize].to_vec(), upset: action.clone() });
+            scripts.push(RestartOrder { restarted: order[..count as usize].to_vec(), upset: action.clone() });
         }
     }
     scripts
@@ -345,7 +345,7 @@ mod tests {
 
     /// The numbers of the members that each script restarts.
     fn orders(voters: u32, upset: Option<Upset>) -> Vec<Vec<u32>> {
-        let numbers = |script: Script| script.restarted.iter().map(|node| node.0).collect();
+        let numbers = |script: RestartOrder| script.restarted.iter().map(|node| node.0).collect();
         scripts(voters, upset).into_iter().map(numbers).collect()
     }
 

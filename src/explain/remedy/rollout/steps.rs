@@ -10,7 +10,7 @@
 
 use super::deployable;
 use super::deployable::Stage;
-use super::rolling_restart::{RollingRestart, Verdict};
+use super::rolling_restart::{RehearsalResult, RollingRestart};
 use crate::experiment::Runner;
 use crate::explain::remedy::Setting;
 use crate::import::spelling::{self, Edit};
@@ -92,11 +92,11 @@ impl Rollout {
         // One step is best, if it holds.
         let all_at_once = RollingRestart { system, before: &before, after: goal };
         match all_at_once.rehearse(&seeds, runner)? {
-            Verdict::Holds { served_clients } => {
+            RehearsalResult::Holds { served_clients } => {
                 rollout.edits.push(rollout.at_once.clone());
                 rollout.served_clients = served_clients;
             }
-            Verdict::Fails { objection } => {
+            RehearsalResult::Fails { objection } => {
                 rollout.objection = Some(objection);
                 rollout.add_steps(before, goal, &seeds, runner)?;
             }
@@ -130,7 +130,7 @@ impl Rollout {
                 }
 
                 let step = RollingRestart { system, before: &before, after: next };
-                if let Verdict::Holds { served_clients } = step.rehearse(seeds, runner)? {
+                if let RehearsalResult::Holds { served_clients } = step.rehearse(seeds, runner)? {
                     self.served_clients &= served_clients;
                     self.edits.push(next.edits_from(&before, system));
                     before = next.put(&before);

@@ -18,7 +18,7 @@ use std::sync::OnceLock;
 
 /// The run of one seed without a remedy.
 #[derive(Clone)]
-pub(super) struct Baseline {
+pub(super) struct UnremediedRun {
     /// The scenario with this seed, and with its full load.
     plan: Plan,
     /// Whether this is the scenario's own seed.
@@ -40,7 +40,7 @@ pub(super) struct Cut {
     pub(super) length: Duration,
 }
 
-impl Baseline {
+impl UnremediedRun {
     /// Runs a scenario with the seed that is `number` after its own.
     pub(super) fn new(original: &Plan, number: u64, thinning: Option<Thinning>) -> Self {
         let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };

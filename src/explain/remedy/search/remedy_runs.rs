@@ -11,7 +11,7 @@
 //! load: as it stands before all other runs, and afterwards with the remedies that matter. If the two loads
 //! disagree, the full one decides.
 
-use super::baseline::{Baseline, Cut};
+use super::baseline::{Cut, UnremediedRun};
 use super::goal::Goal;
 use super::race::{Race, Round, State, Track};
 use super::rounds::FEW_SEEDS;
@@ -99,7 +99,7 @@ pub(crate) fn try_all<'a>(request: Request<'a>, report: &Report) -> Option<(Race
 pub(crate) struct RemedyRuns<'a> {
     request: Request<'a>,
     /// The runs of the first few seeds without a remedy.
-    first: Vec<Baseline>,
+    first: Vec<UnremediedRun>,
     /// The faults that are blamed in most of them. One run can miss a fault by luck.
     pub(crate) usual: Vec<FaultSource>,
     pub(crate) thinning: Option<Thinning>,
@@ -110,7 +110,7 @@ pub(crate) struct RemedyRuns<'a> {
 impl<'a> RemedyRuns<'a> {
     /// Chooses the load, and runs the first seeds without a remedy. If the load is thin, it also returns the
     /// run of the first seed under the full one.
-    fn begin(request: Request<'a>, report: &Report) -> Option<(Self, Option<Baseline>)> {
+    fn begin(request: Request<'a>, report: &Report) -> Option<(Self, Option<UnremediedRun>)> {
         let Request { plan, goal, runner, .. } = request;
         let budget = runner.budget.clone();
         let mut runs = Self { request, first: Vec::new(), usual: Vec::new(), thinning: None, budget };
@@ -158,7 +158,7 @@ impl<'a> RemedyRuns<'a> {
     /// The first few runs, cut down to their trouble. `None` if that saves too little, or hides a loss.
     fn around_trouble(&self) -> Option<Self> {
         let Request { plan, goal, runner, .. } = self.request;
-        let length = self.first.iter().map(Baseline::time_for_trouble).max()?;
+        let length = self.first.iter().map(UnremediedRun::time_for_trouble).max()?;
 
         // Promising remedies repeat these seeds in whole runs, so a small cut would not pay.
         let saves_half = length.saturating_mul(2) <= plan.duration;
@@ -167,7 +167,7 @@ impl<'a> RemedyRuns<'a> {
         }
 
         // An idle cluster costs little. But the trouble may need the earlier load, such as for a long log.
-        let idle = self.first.iter().map(Baseline::time_before_trouble).min()?;
+        let idle = self.first.iter().map(UnremediedRun::time_before_trouble).min()?;
         let is_mostly_idle = idle.saturating_mul(2) >= length;
         if is_mostly_idle && let Some(runs) = self.cut(Cut { idle, length }) {
             return Some(runs);
@@ -190,7 +190,7 @@ impl<'a> RemedyRuns<'a> {
             first.push(short);
         }
 
-        let trials = |runs: &[Baseline]| Trials(runs.iter().map(|run| run.trial.clone()).collect());
+        let trials = |runs: &[UnremediedRun]| Trials(runs.iter().map(|run| run.trial.clone()).collect());
         if !trials(&first).lose_as_much_as(&trials(&self.first)) {
             return None;
         }
@@ -200,7 +200,7 @@ impl<'a> RemedyRuns<'a> {
 
     /// Returns whether the thin runs of a race agree with the `control` run and its full load, and scales
     /// their messages to that load.
-    fn holds_under_full_load(&self, race: &mut Race, control: &Baseline) -> bool {
+    fn holds_under_full_load(&self, race: &mut Race, control: &UnremediedRun) -> bool {
         let budget = &self.request.runner.budget;
         for entrant in race.entrants.iter_mut().filter(|entrant| thinning::needs_check(entrant)) {
             if budget.left() == 0
@@ -223,10 +223,10 @@ impl<'a> RemedyRuns<'a> {
     }
 
     /// Runs these seeds without a remedy, even beyond the budget.
-    fn baselines(&self, seeds: Range<u64>) -> Option<Vec<Baseline>> {
+    fn baselines(&self, seeds: Range<u64>) -> Option<Vec<UnremediedRun>> {
         let Self { request: Request { plan, runner, .. }, thinning, .. } = *self;
         let mut baselines = Vec::new();
-        let run = |offset| Baseline::new(plan, seeds.start + offset, thinning);
+        let run = |offset| UnremediedRun::new(plan, seeds.start + offset, thinning);
         let count = seeds.end.saturating_sub(seeds.start);
         runner.within(Budget::unlimited(1)).each(count, progress, run, |_, baseline| {
             self.pay(Some(&baseline.trial));
@@ -236,7 +236,7 @@ impl<'a> RemedyRuns<'a> {
     }
 
     /// Repeats these runs with one remedy after the other, as far as the events go.
-    fn with_each(&self, remedies: &[&Remedy], baselines: &[&Baseline]) -> Option<Vec<Trials>> {
+    fn with_each(&self, remedies: &[&Remedy], baselines: &[&UnremediedRun]) -> Option<Vec<Trials>> {
         let (usual, most_events) = (&self.usual, self.most_events());
         let remedy_of = |number: u64| number as usize / baselines.len();
         let run = |number: u64| {
@@ -275,7 +275,7 @@ impl Track for RemedyRuns<'_> {
             let end = seeds.end.min(start + SEEDS_AT_A_TIME);
             let known = self.first.iter().take(end as usize).skip(start as usize);
             let further = self.baselines(start.max(self.first.len() as u64)..end)?;
-            let baselines: Vec<&Baseline> = known.chain(&further).collect();
+            let baselines: Vec<&UnremediedRun> = known.chain(&further).collect();
 
             round.present.0.extend(baselines.iter().map(|baseline| baseline.trial.clone()));
             let results = self.with_each(remedies, &baselines)?;

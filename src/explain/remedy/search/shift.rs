@@ -3,7 +3,7 @@
 //! A change can help only because the faults of a script then come too early to do harm: with rarer
 //! snapshots, a restart comes before the first one. Other seeds don't show that, since they keep the times.
 
-use super::baseline::Baseline;
+use super::baseline::UnremediedRun;
 use super::goal::{Goal, WORTH};
 use super::rounds::FEW_SEEDS;
 use crate::experiment::{Trials, Yardstick};
@@ -27,7 +27,7 @@ pub(crate) struct Shift<'a> {
     /// Zero if no fault has a time, or if no shift that matters can be afforded.
     pub(crate) by: Duration,
     /// The runs without a remedy, as far as they were needed.
-    without: Vec<Baseline>,
+    without: Vec<UnremediedRun>,
     /// Whether each remedy that was tried survives, by its name.
     known: BTreeMap<String, bool>,
 }
@@ -81,7 +81,7 @@ impl<'a> Shift<'a> {
     fn runs(&mut self, remedy: &Remedy, number: u64) -> [Trials; 2] {
         // The faults may hit other nodes at the later time. So even the first seed is one that aims anew.
         if self.without.len() as u64 == number {
-            self.without.push(Baseline::new(&shifted(self.plan, self.by), number + 1, None));
+            self.without.push(UnremediedRun::new(&shifted(self.plan, self.by), number + 1, None));
         }
         let without = &self.without[number as usize];
         let with = without.with(remedy, self.usual, None).expect("it has no limit");

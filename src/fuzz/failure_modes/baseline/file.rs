@@ -144,7 +144,7 @@ pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, Str
             recover_within_ns,
         }),
         rows: runs,
-        testbed: None,
+        under_test: None,
         revision: Revision::default(),
     })
 }

@@ -9,11 +9,11 @@ use super::gate::{Side, in_terms_of, mostly_have_few_runs};
 use super::{Difference, Gate, SavedTable, run_as_written};
 use crate::experiment::Runner;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Excuses, Revision, Row, RowId, Table, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, Revision, Row, RowId, Table};
 use squall_judges::report::shell_word;
 
 /// A table that the user's scenario can be compared with.
-pub(crate) struct Baseline {
+pub(crate) struct TableBaseline {
     file: String,
     /// The command that fuzzes that scenario.
     command: String,
@@ -39,15 +39,15 @@ pub(super) struct Compared {
     pub(super) worst_run: Option<String>,
 }
 
-impl Baseline {
-    /// Takes the table in a file as the baseline of a testbed, or says why it can't be that.
+impl TableBaseline {
+    /// Takes the table in a file as the baseline of a cluster, or says why it can't be that.
     pub(crate) fn new(
         file: String,
         command: String,
         mut table: SavedTable,
-        testbed: &Testbed,
+        under_test: &ClusterUnderTest,
     ) -> Result<Self, String> {
-        let present = SavedTable::new(testbed, &[]);
+        let present = SavedTable::new(under_test, &[]);
         let Some((old, new)) =
             table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| table.revision > Revision::FIRST)
         else {
@@ -72,7 +72,7 @@ impl Baseline {
             return Err("it was made with another `--recover-within`".into());
         }
 
-        table.set_testbed(testbed.variant(&old.text, testbed.plan.cluster.implementation));
+        table.set_cluster(under_test.variant(&old.text, under_test.plan.cluster.implementation));
         if table.repeatable().is_none() && mostly_have_few_runs(&table.rows) {
             return Err("it has too few runs".into());
         }
@@ -81,31 +81,36 @@ impl Baseline {
         if let Some(old) = table.repeatable() {
             table.goal = old.goal.kept.clone();
         } else if table.revision < Revision::SHUFFLED
-            && table.testbed.as_ref().is_some_and(|old| !old.draw(0).plan.faults.is_empty())
+            && table.under_test.as_ref().is_some_and(|old| !old.draw(0).plan.faults.is_empty())
         {
             return Err("its runs lack the faults that last for the whole run".into());
         } else if !table.has_measurements() {
-            table.testbed = table.testbed.map(Testbed::without_share_periods);
+            table.under_test = table.under_test.map(ClusterUnderTest::without_share_periods);
         }
 
-        table.rows.retain(|row| testbed.is_asked(row.id));
+        table.rows.retain(|row| under_test.is_asked(row.id));
         Ok(Self { file, command, table })
     }
 
     /// Whether its real system runs without TCP, as it did by default in earlier releases.
     pub(crate) fn lacks_tcp(&self) -> bool {
-        let plan = self.table.testbed.as_ref().map(|old| &old.plan);
+        let plan = self.table.under_test.as_ref().map(|old| &old.plan);
         plan.is_some_and(|plan| plan.cluster.system.is_some() && !plan.network.transport.is_tcp())
     }
 
-    /// Whether a comparison with this testbed has to make runs of its own.
-    pub(crate) fn needs_runs_for(&self, testbed: &Testbed) -> bool {
-        self.table.repeatable().is_some_and(|old| !old.with_load_of(testbed).runs_like(testbed))
+    /// Whether a comparison with this cluster has to make runs of its own.
+    pub(crate) fn needs_runs_for(&self, under_test: &ClusterUnderTest) -> bool {
+        self.table.repeatable().is_some_and(|old| !old.with_load_of(under_test).runs_like(under_test))
     }
 
     /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
-    pub(super) fn compare(&self, testbed: &Testbed, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
-        let new = SavedTable::new(testbed, &table.rows(testbed, &Excuses::default()));
+    pub(super) fn compare(
+        &self,
+        under_test: &ClusterUnderTest,
+        table: &Table,
+        gate: Gate<'_>,
+    ) -> (Compared, Excuses) {
+        let new = SavedTable::new(under_test, &table.rows(under_test, &Excuses::default()));
         let saved = self.with_row_as_written(table, gate.runner);
         let difference = gate.compare(Side::saved(&saved), Side { table: &new, runs: Some(table) });
 
@@ -113,15 +118,15 @@ impl Baseline {
         let old = in_terms_of(&saved, &new);
         let excuses = Excuses::accepting(gate.accepted)
             .after_comparison(&new.rows, &regressed, |demand| old.demands(demand, &new))
-            .and_layout_of(self.table.testbed.as_ref(), &new.rows);
+            .and_layout_of(self.table.under_test.as_ref(), &new.rows);
 
-        let text = self.table.testbed.as_ref().map(|old| old.text.clone());
+        let text = self.table.under_test.as_ref().map(|old| old.text.clone());
         (
             Compared {
                 file: self.file.clone(),
                 difference,
                 command: self.command.clone(),
-                is_foreign: !self.table.is_for(testbed),
+                is_foreign: !self.table.is_for(under_test),
                 text,
                 worst_run: None,
             },
@@ -134,7 +139,8 @@ impl Baseline {
     fn with_row_as_written(&self, new: &Table, runner: &Runner) -> SavedTable {
         let mut saved = self.table.clone();
         let lacks_row = saved.repeatable().is_none() && saved.row(RowId::AsWritten).is_none();
-        if let Some(old) = self.table.testbed.as_ref().filter(|_| lacks_row && !new.as_written.is_empty()) {
+        if let Some(old) = self.table.under_test.as_ref().filter(|_| lacks_row && !new.as_written.is_empty())
+        {
             let mut runs = Table::default();
             run_as_written(&mut runs, old, 0, u64::MAX, runner);
             saved.rows.extend(runs.rows(old, &Excuses::default()));

@@ -7,7 +7,7 @@ use crate::fuzz::failure_modes::SavedTable;
 use squall_core::ids::NodeId;
 use squall_core::plan::{ClientGroup, Expectation, Fault, GroupName, Machine, Mix, Moment, Plan, Span};
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Demand, Measurement, Row, Testbed, clients_label};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Measurement, Row, clients_label};
 use std::cmp::Reverse;
 use std::iter::zip;
 
@@ -44,7 +44,7 @@ pub(super) struct Pair<'a> {
 }
 
 impl Clients {
-    pub(super) fn all_of(Testbed { plan, goal, .. }: &Testbed) -> Vec<Self> {
+    pub(super) fn all_of(ClusterUnderTest { plan, goal, .. }: &ClusterUnderTest) -> Vec<Self> {
         let limit_of = |name| {
             let own = goal.expectations.iter().filter(|one| one.group() == Some(name));
             own.map(|one| without_limits(*one).1[0]).fold(NO_LIMIT, f64::min)
@@ -155,11 +155,11 @@ pub(super) fn pairs<'a>(old: &'a [Clients], new: &'a [Clients]) -> Vec<Pair<'a>>
 /// The `old` table with the names of groups and the texts of expectations that the `new` one has. An
 /// expectation also stands for each looser one.
 pub(in crate::fuzz::failure_modes) fn in_terms_of(old: &SavedTable, new: &SavedTable) -> SavedTable {
-    let Some([before, after]) = old.testbeds_with(new) else { return old.clone() };
+    let Some([before, after]) = old.clusters_with(new) else { return old.clone() };
     let groups = [before, after].map(Clients::all_of);
     let pairs = pairs(&groups[0], &groups[1]);
     let goals = [before, after].map(Stated::as_goal);
-    let files = [before, after].map(|testbed| Stated::as_written(testbed, before));
+    let files = [before, after].map(|under_test| Stated::as_written(under_test, before));
     let [texts, written] = [(&old.goal, goals), (&old.written, files)].map(|(texts, stated)| {
         Vec::from_iter(texts.iter().map(|text| (text, new_texts(text, &stated, &pairs))))
     });
@@ -179,12 +179,15 @@ struct Stated<'a>(Vec<(&'a String, Expectation)>);
 
 impl<'a> Stated<'a> {
     /// Those of the drawn runs, in which all faults stand for the drawn one.
-    fn as_goal(Testbed { goal, .. }: &'a Testbed) -> Self {
+    fn as_goal(ClusterUnderTest { goal, .. }: &'a ClusterUnderTest) -> Self {
         Self(zip(&goal.kept, goal.expectations.iter().map(|one| with_places(*one, |_| 0))).collect())
     }
 
     /// All of them. A fault is the `old` one that does the same, or else that has its name or its place.
-    fn as_written(Testbed { goal, scenario, .. }: &'a Testbed, old: &Testbed) -> Self {
+    fn as_written(
+        ClusterUnderTest { goal, scenario, .. }: &'a ClusterUnderTest,
+        old: &ClusterUnderTest,
+    ) -> Self {
         let old_place = |place: u32| {
             let own = &scenario.faults[place as usize];
             let likeness = |(at, old): &(u32, &Fault)| {

@@ -6,7 +6,7 @@ use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
 use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::SavedTable;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Revision, Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Revision, Row, RowId};
 use squall_judges::report::RunVerdict;
 
 /// One regression settles the verdict, so only this many rows get the runs to confirm theirs.
@@ -35,7 +35,7 @@ pub(crate) struct Difference {
     pub(super) has_same_load: bool,
     /// The new cluster, with the faults of the comparison.
     #[serde(skip)]
-    pub(crate) testbed: Option<Testbed>,
+    pub(crate) under_test: Option<ClusterUnderTest>,
 }
 
 /// The ruling on the whole, from the gravest on.
@@ -71,7 +71,7 @@ impl Difference {
         let mut difference = Self {
             regressed: false,
             settings,
-            testbed: new.testbed.clone(),
+            under_test: new.under_test.clone(),
             lost_guarantees: guarantees::lost(old, new),
             missing,
             resolved,
@@ -152,16 +152,16 @@ impl Difference {
     /// Whether the saved runs that it compares can't tell what a change of settings did, and both clusters
     /// can run again.
     pub(super) fn needs_new_runs(&self, old: &SavedTable, new: &SavedTable) -> bool {
-        let Some((old_testbed, new_testbed)) = old.repeatable().zip(new.repeatable()) else { return false };
+        let Some((old_cluster, new_cluster)) = old.repeatable().zip(new.repeatable()) else { return false };
 
         let was_left_out =
-            |row: &Row| row.is_weak() && old.row(row.id).is_none() && old_testbed.can_test(row.id);
+            |row: &Row| row.is_weak() && old.row(row.id).is_none() && old_cluster.can_test(row.id);
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
 
         let is_current = |table: &SavedTable| table.revision >= Revision::CURRENT;
         let draws_alike = is_current(old) == is_current(new)
-            || !old_testbed.is_shuffled && old_testbed.plan.faults.is_empty();
-        let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new) && draws_alike;
+            || !old_cluster.is_shuffled && old_cluster.plan.faults.is_empty();
+        let is_unchanged = old_cluster.runs_like(new_cluster) && old.judges_shares_like(new) && draws_alike;
         let is_fair = self.has_same_faults && is_current(old) && is_current(new) && self.has_same_load;
         let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
         let is_decided = self.regressed || self.suspects().is_empty() && !has_few_runs;
@@ -197,7 +197,7 @@ impl Difference {
     /// Takes over the rows that fail more often, or may do so, from another comparison of the same clusters.
     pub(super) fn keep_failures_of(&mut self, other: Self) {
         if other.regressions().next().is_some() && self.regressions().next().is_none() {
-            self.testbed = other.testbed;
+            self.under_test = other.under_test;
         }
         self.is_complete &= other.is_complete;
 

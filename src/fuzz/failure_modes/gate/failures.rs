@@ -25,7 +25,7 @@ impl Rules<'_> {
             || !self.draw_alike(new.id)
             || !new.id.has_same_needs_in(self.old.revision)
             || new.is_as_written()
-                && self.old.testbeds_with(self.new).is_none_or(|[old, new]| old.runs_like(new));
+                && self.old.clusters_with(self.new).is_none_or(|[old, new]| old.runs_like(new));
         let counts = new.failures.count_without_old_row(|demand| !may_be_old && self.both_demand(demand));
         let quantity = if new.verdict() == RunVerdict::Expectation {
             Quantity::NewWeakness

@@ -2,7 +2,7 @@
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
-use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Revision, Row};
+use squall_fuzzer::failure_modes::{Figure, Measurement, Revision, Row, ServiceGrade};
 use squall_judges::report::PATIENCE;
 
 /// The probability that luck makes one test find one figure of one row clearly worse. A table has hundreds of
@@ -77,7 +77,9 @@ impl Rules<'_> {
             // Clients that ask less often notice its end later.
             Figure::Outage if self.new.has_lighter_load_than(self.old) => false,
             // An outage that ends only with its fault is as long as that fault was drawn.
-            Figure::Outage => has_equal_lengths || old.impact.course.min(new.impact.course) < Course::Down,
+            Figure::Outage => {
+                has_equal_lengths || old.impact.course.min(new.impact.course) < ServiceGrade::Down
+            }
             Figure::Throughput if !self.old.has_load_of(self.new) => false,
             // The same failover takes a greater share of a shorter fault.
             _ => has_equal_lengths || new.is_calm(),

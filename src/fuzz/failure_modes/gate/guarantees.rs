@@ -4,7 +4,7 @@ use super::counterparts::{Clients, Pair, pairs};
 use crate::experiment::guarantees::{Guarantee, Guarantees, may_apply_twice, reads_locally};
 use crate::fuzz::failure_modes::SavedTable;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::{Course, LayoutLoss, Row, RowId};
+use squall_fuzzer::failure_modes::{LayoutLoss, Row, RowId, ServiceGrade};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LostGuarantee {
@@ -26,7 +26,7 @@ impl LostGuarantee {
 /// Each guarantee that the `new` cluster has lost.
 pub(super) fn lost(old: &SavedTable, new: &SavedTable) -> Vec<LostGuarantee> {
     let mut lost = Vec::from_iter(of_reads(old, new));
-    let Some((old, new)) = old.testbed.as_ref().zip(new.testbed.as_ref()) else { return lost };
+    let Some((old, new)) = old.under_test.as_ref().zip(new.under_test.as_ref()) else { return lost };
     lost.extend(new.layout.losses_since(&old.layout).into_iter().map(LostGuarantee::Layout));
 
     let groups = [old, new].map(Clients::all_of);
@@ -58,7 +58,7 @@ pub(super) fn lost(old: &SavedTable, new: &SavedTable) -> Vec<LostGuarantee> {
 /// Leases already allow stale reads under some faults, so each row is compared by itself.
 fn of_reads(old: &SavedTable, new: &SavedTable) -> Option<LostGuarantee> {
     // A cluster that serves nobody has no stale reads either.
-    if old.row(RowId::NoFault).is_some_and(|calm| calm.impact.course >= Course::Down) {
+    if old.row(RowId::NoFault).is_some_and(|calm| calm.impact.course >= ServiceGrade::Down) {
         return None;
     }
 

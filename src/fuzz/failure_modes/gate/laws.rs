@@ -5,7 +5,7 @@ use super::{Difference, in_terms_of};
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::examples::{ExampleRow, row};
 use squall_core::rng::{Stream, below};
-use squall_fuzzer::failure_modes::{Demand, Excuses, Testbed, clients_label};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Excuses, clients_label};
 
 const SEEDS: u64 = 200;
 const MILLISECOND: u64 = 1_000_000;
@@ -89,7 +89,7 @@ impl Cluster {
         self
     }
 
-    fn testbed(&self) -> Testbed {
+    fn under_test(&self) -> ClusterUnderTest {
         let group = |Group { name, count, beside, local_reads, .. }: &Group| {
             let beside = beside.map_or(String::new(), |place| format!("beside: {}", self.numbers[place]));
             format!("(name: {name:?}, count: {count}, local_reads: {local_reads}, {beside})")
@@ -117,14 +117,14 @@ impl Cluster {
             goal.join(", ")
         );
         let (plan, _) = squall_language::scenario::read(&text).unwrap_or_else(|errors| panic!("{errors}"));
-        Testbed::new(&plan, &text, None)
+        ClusterUnderTest::new(&plan, &text, None)
     }
 
     /// One row, which misses the limit on leaders, and that of each group whose outage is longer.
     fn table(&self) -> SavedTable {
-        let testbed = self.testbed();
+        let under_test = self.under_test();
         let demand = |words: &str| {
-            Demand::Goal(testbed.goal.kept.iter().find(|text| text.contains(words)).expect(words).clone())
+            Demand::Goal(under_test.goal.kept.iter().find(|text| text.contains(words)).expect(words).clone())
         };
 
         let mut crash: ExampleRow = row("leader-crash").missing(&demand("LeaderWithin"), 40);
@@ -140,7 +140,7 @@ impl Cluster {
                 crash = crash.missing(&demand(&format!("clients: {name:?}")), 40);
             }
         }
-        SavedTable::new(&testbed, &[crash.build()])
+        SavedTable::new(&under_test, &[crash.build()])
     }
 }
 
@@ -189,7 +189,7 @@ fn asking_less_is_no_regression() {
 fn with_the_lighter_load_on_both_sides_nothing_is_left_to_compare() {
     for_drawn_clusters(|old, dice| {
         let [old, new] =
-            [old, &Cluster { rate: dice.one_of(&[39, 34, 10]), ..old.clone() }].map(Cluster::testbed);
+            [old, &Cluster { rate: dice.one_of(&[39, 34, 10]), ..old.clone() }].map(Cluster::under_test);
         assert!(new.has_lighter_load_than(&old) && !old.has_lighter_load_than(&new));
         assert!(old.with_load_of(&new).runs_like(&new));
     });

@@ -2,7 +2,7 @@
 
 use super::counterparts::{Clients, pairs};
 use squall_core::ids::NodeId;
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::ClusterUnderTest;
 use std::collections::BTreeMap;
 use std::iter::zip;
 
@@ -11,7 +11,7 @@ use std::iter::zip;
 pub(in crate::fuzz::failure_modes) struct Renames(BTreeMap<String, String>);
 
 impl Renames {
-    pub(in crate::fuzz::failure_modes) fn new([old, new]: [&Testbed; 2]) -> Self {
+    pub(in crate::fuzz::failure_modes) fn new([old, new]: [&ClusterUnderTest; 2]) -> Self {
         let groups = [old, new].map(Clients::all_of);
         let pairs = pairs(&groups[0], &groups[1]);
         let of_groups = pairs.iter().filter_map(|pair| pair.old?.name.zip(pair.new.name));
@@ -21,7 +21,8 @@ impl Renames {
         let sites = nodes.filter_map(|node| old.layout.site_of_node(node).zip(new.layout.site_of_node(node)));
         let faults = zip(&old.scenario.faults, &new.scenario.faults)
             .filter_map(|(old, new)| old.id.as_deref().zip(new.id.as_deref()));
-        let lacks = |testbed: &Testbed, name: &str| !testbed.text.contains(&format!("\"{name}\""));
+        let lacks =
+            |under_test: &ClusterUnderTest, name: &str| !under_test.text.contains(&format!("\"{name}\""));
         let replaced = sites.chain(faults).filter(|(was, is)| lacks(new, was) && lacks(old, is));
 
         let renames = of_groups.chain(replaced).filter(|(was, is)| was != is);

@@ -1,7 +1,7 @@
 //! Chooses the seeds of a comparison. A *round* has one seed for each test of a row. For the file as it is
 //! written, a round is that seed.
 
-use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_judges::report::RunVerdict;
 use std::collections::BTreeSet;
 
@@ -34,10 +34,10 @@ pub(in crate::fuzz::failure_modes) enum Effort<'a> {
 }
 
 impl Rounds {
-    /// The first rounds for these rows of a testbed's table, or for all if there are none.
-    pub(super) fn new(testbed: &Testbed, rows: &[Row], effort: Effort<'_>) -> Self {
+    /// The first rounds for these rows of a cluster's table, or for all if there are none.
+    pub(super) fn new(under_test: &ClusterUnderTest, rows: &[Row], effort: Effort<'_>) -> Self {
         let of_row = |row: &Row| {
-            let per_round = if row.is_as_written() { 1 } else { testbed.seeds_per_round() };
+            let per_round = if row.is_as_written() { 1 } else { under_test.seeds_per_round() };
             BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / per_round))
         };
         let of_all = rows

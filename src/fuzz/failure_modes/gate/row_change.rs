@@ -5,7 +5,7 @@
 
 use crate::experiment::{FEWEST, Ruling};
 use crate::fuzz::failure_modes::SavedTable;
-use squall_fuzzer::failure_modes::{Demand, Figure, Row, RowId, Standing};
+use squall_fuzzer::failure_modes::{Demand, Figure, Row, RowId, RowStatus};
 
 /// The two tables that are compared. Its methods are the rules.
 pub(super) struct Rules<'a> {
@@ -94,7 +94,7 @@ impl Rules<'_> {
     /// Whether both files have the same faults of their own. Harder ones are no regression for as long as the
     /// file passes.
     fn have_same_script(&self) -> bool {
-        self.old.testbeds_with(self.new).is_some_and(|[old, new]| old.has_script_of(new))
+        self.old.clusters_with(self.new).is_some_and(|[old, new]| old.has_script_of(new))
     }
 
     /// Whether the revisions of both tables have the same fault for this row.
@@ -105,7 +105,7 @@ impl Rules<'_> {
 
 /// Whether a row has a verdict that counts.
 pub(super) fn counts(row: &Row) -> bool {
-    !row.only_informs() && row.standing != Standing::Untested
+    !row.only_informs() && row.standing != RowStatus::Untested
 }
 
 pub(crate) fn mostly_have_few_runs(rows: &[Row]) -> bool {

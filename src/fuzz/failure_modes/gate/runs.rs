@@ -7,7 +7,9 @@ use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
 
-use squall_fuzzer::failure_modes::{Excuses, Observation, Revision, Row, RowId, RunRequest, Table, Testbed};
+use squall_fuzzer::failure_modes::{
+    ClusterUnderTest, Excuses, Observation, Revision, Row, RowId, RunRequest, Table,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A table, and those of its runs that are at hand.
@@ -60,11 +62,11 @@ impl Gate<'_> {
         old: Side<'_>,
         new: Side<'_>,
     ) -> Difference {
-        let testbed = new.table.testbed.as_ref().expect("the new cluster can run");
-        let before = old.table.repeatable().map(|before| before.with_load_of(testbed));
+        let under_test = new.table.under_test.as_ref().expect("the new cluster can run");
+        let before = old.table.repeatable().map(|before| before.with_load_of(under_test));
 
         // An unchanged cluster needs no further runs.
-        let is_unchanged = before.as_ref().is_some_and(|before| before.runs_like(testbed));
+        let is_unchanged = before.as_ref().is_some_and(|before| before.runs_like(under_test));
         let mut difference = if is_unchanged && new.table.has_all_rows() {
             Difference {
                 settings: new.table.changes_since(old.table),
@@ -72,19 +74,19 @@ impl Gate<'_> {
             }
         } else {
             // Only saved runs are left of the user's old software, so their load is the shared one.
-            let saved = old.table.testbed.as_ref().filter(|_| before.is_none());
-            let after = saved.map_or(testbed.clone(), |saved| testbed.with_load_of(saved));
+            let saved = old.table.under_test.as_ref().filter(|_| before.is_none());
+            let after = saved.map_or(under_test.clone(), |saved| under_test.with_load_of(saved));
             let runs = Runs::of_both(old, new, before.as_ref(), &after);
-            self.compare_in(Rounds::new(testbed, &new.table.rows, effort), runs, [old, new])
+            self.compare_in(Rounds::new(under_test, &new.table.rows, effort), runs, [old, new])
         };
 
         // A row may have met its goal with the old load or seed, and miss it now.
         let weak = rows_that_may_newly_fail(old.table, new.table, &difference);
         if !weak.is_empty() {
-            let (old_runs, new_runs) = Runs::of_both(old, new, old.table.repeatable(), testbed);
+            let (old_runs, new_runs) = Runs::of_both(old, new, old.table.repeatable(), under_test);
             let runs = (old_runs, Runs { has_figures: false, ..new_runs });
             difference.keep_failures_of(self.compare_in(
-                Rounds::new(testbed, &weak, effort),
+                Rounds::new(under_test, &weak, effort),
                 runs,
                 [old, new],
             ));
@@ -120,7 +122,7 @@ impl Gate<'_> {
     }
 
     fn difference(self, old: &SavedTable, new: &Runs<'_>) -> Difference {
-        let known = in_terms_of(old, &SavedTable::new(&new.testbed, &[]));
+        let known = in_terms_of(old, &SavedTable::new(&new.under_test, &[]));
         let excuses = Excuses::accepting(self.accepted).and_weaknesses_of(&known.rows);
         let mut difference = Difference::new(old, &new.table(&excuses), self.tolerated);
         difference.excuse(|row| excuses.allow_regression(old.row(row.id), row));
@@ -130,7 +132,7 @@ impl Gate<'_> {
 
 /// The runs of one cluster.
 struct Runs<'a> {
-    testbed: Testbed,
+    under_test: ClusterUnderTest,
     /// Those of its own table, if that has the same faults.
     at_hand: BTreeMap<RunRequest, &'a Observation>,
     made: Table,
@@ -141,29 +143,30 @@ struct Runs<'a> {
 }
 
 impl<'a> Runs<'a> {
-    /// The runs of the old cluster if it can run again as `before`, and of the new one as `testbed`.
+    /// The runs of the old cluster if it can run again as `before`, and of the new one as `under_test`.
     fn of_both(
         old: Side<'a>,
         new: Side<'a>,
-        before: Option<&Testbed>,
-        testbed: &Testbed,
+        before: Option<&ClusterUnderTest>,
+        under_test: &ClusterUnderTest,
     ) -> (Option<Self>, Self) {
         if let Some(before) = before {
-            let old = Self { shows_all_rows: true, ..Self::new(old, before.with_faults_covering(testbed)) };
-            return (Some(old), Self::new(new, testbed.with_faults_covering(before)));
+            let old =
+                Self { shows_all_rows: true, ..Self::new(old, before.with_faults_covering(under_test)) };
+            return (Some(old), Self::new(new, under_test.with_faults_covering(before)));
         }
 
         // Only the saved runs are left of the old software, so their faults are the shared ones.
-        let mut testbed = testbed.clone();
-        if let Some(before) = &old.table.testbed {
-            testbed.schedule = before.schedule;
-            testbed.is_shuffled &= old.table.revision >= Revision::SHUFFLED;
+        let mut under_test = under_test.clone();
+        if let Some(before) = &old.table.under_test {
+            under_test.schedule = before.schedule;
+            under_test.is_shuffled &= old.table.revision >= Revision::SHUFFLED;
         }
-        (None, Self::new(new, testbed))
+        (None, Self::new(new, under_test))
     }
 
-    fn new(side: Side<'a>, testbed: Testbed) -> Self {
-        let has_own_faults = side.table.testbed.as_ref().is_some_and(|own| own.runs_like(&testbed));
+    fn new(side: Side<'a>, under_test: ClusterUnderTest) -> Self {
+        let has_own_faults = side.table.under_test.as_ref().is_some_and(|own| own.runs_like(&under_test));
         let at_hand = side
             .runs
             .into_iter()
@@ -171,7 +174,7 @@ impl<'a> Runs<'a> {
             .filter(|(_, run)| has_own_faults && !run.is_thin)
             .map(|(seed, run)| (request_for(*seed, run), run))
             .collect();
-        Self { testbed, at_hand, made: Table::default(), shows_all_rows: false, has_figures: true }
+        Self { under_test, at_hand, made: Table::default(), shows_all_rows: false, has_figures: true }
     }
 
     /// Adds the runs of these rounds that it lacks. `None` if they were stopped.
@@ -186,26 +189,26 @@ impl<'a> Runs<'a> {
         }
 
         if !lacking.is_empty() {
-            self.made.run(&self.testbed, &lacking, &mut RunnerWorkers::new(&self.testbed, runner))?;
+            self.made.run(&self.under_test, &lacking, &mut RunnerWorkers::new(&self.under_test, runner))?;
         }
         Some(())
     }
 
     fn table(&self, excuses: &Excuses) -> SavedTable {
-        let mut rows = self.made.rows(&self.testbed, excuses);
+        let mut rows = self.made.rows(&self.under_test, excuses);
         if !self.has_figures {
             rows.iter_mut().for_each(|row| row.measurements.clear());
         }
-        SavedTable::new(&self.testbed, &rows)
+        SavedTable::new(&self.under_test, &rows)
     }
 
     fn requests_of(&self, rounds: &Rounds) -> BTreeSet<RunRequest> {
-        let per_round = self.testbed.seeds_per_round();
+        let per_round = self.under_test.seeds_per_round();
         let otherwise: &[u64] = if self.shows_all_rows { &[0] } else { &[] };
 
         let mut requests = BTreeSet::new();
         for row in RowId::all() {
-            let tests = self.testbed.tests_of(row);
+            let tests = self.under_test.tests_of(row);
             for round in rounds.of(row).unwrap_or(otherwise) {
                 let first = round % (u64::MAX / per_round) * per_round;
                 requests.extend(tests.iter().map(|test| RunRequest::full(first + test)));
@@ -214,8 +217,8 @@ impl<'a> Runs<'a> {
 
         // Each side runs its file with its own seed too.
         let seeds = rounds.of(RowId::AsWritten).or(self.shows_all_rows.then_some(&[]));
-        if let Some(seeds) = seeds.filter(|_| self.testbed.is_asked(RowId::AsWritten)) {
-            let own = self.testbed.scenario.seed;
+        if let Some(seeds) = seeds.filter(|_| self.under_test.is_asked(RowId::AsWritten)) {
+            let own = self.under_test.scenario.seed;
             requests.extend(seeds.iter().copied().chain([own]).map(RunRequest::as_written));
         }
         requests
@@ -232,7 +235,7 @@ fn request_for(seed: u64, run: &Observation) -> RunRequest {
 fn rows_that_may_newly_fail(old: &SavedTable, new: &SavedTable, difference: &Difference) -> Vec<Row> {
     let has_other_load = !old.has_load_of(new);
     let has_other_seed =
-        old.testbeds_with(new).is_some_and(|[old, new]| old.scenario.seed != new.scenario.seed);
+        old.clusters_with(new).is_some_and(|[old, new]| old.scenario.seed != new.scenario.seed);
     let may_newly_fail = |row: &&Row| match row.id {
         RowId::AsWritten => has_other_load || has_other_seed,
         _ => has_other_load && !new.has_lighter_load_than(old),

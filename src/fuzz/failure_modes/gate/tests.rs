@@ -7,7 +7,7 @@ use super::rounds::{Effort, Rounds};
 use crate::experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
 use crate::experiment::guarantees::Guarantee;
 use crate::fuzz::failure_modes::SavedTable;
-use crate::fuzz::failure_modes::examples::{ExampleRow, edited_table, goal, id, row, table, testbed};
+use crate::fuzz::failure_modes::examples::{ExampleRow, edited_table, goal, id, row, table, under_test};
 use crate::fuzz::failure_modes::version::unstated_revision;
 use serde_json::json;
 use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss, Revision, Row};
@@ -243,7 +243,7 @@ fn a_row_with_an_assumed_capacity_decides_nothing_until_the_capacity_is_stated()
 
 #[test]
 fn only_the_demands_of_both_goals_are_compared() {
-    let changed = Demand::Goal(testbed(&[OTHER_GOAL]).goal.kept[0].clone());
+    let changed = Demand::Goal(under_test(&[OTHER_GOAL]).goal.kept[0].clone());
     assert_eq!(ruling_after(OTHER_GOAL, crash(), crash().missing(&changed, 40)), Same);
     assert_eq!(ruling_after(OTHER_GOAL, crash().failing(40, 40), crash()), Same);
     assert_eq!(ruling_after(OTHER_GOAL, crash(), crash().missing(&Demand::Recovery, 40)), Worse);
@@ -298,7 +298,7 @@ fn older_versions_are_compared_by_the_figures_that_they_kept() {
 
 #[test]
 fn a_share_that_is_judged_more_strictly_is_another_goal() {
-    let share = Demand::Goal(testbed(&[FURTHER_GOAL]).goal.kept[0].clone());
+    let share = Demand::Goal(under_test(&[FURTHER_GOAL]).goal.kept[0].clone());
     let since = |revision, demand| {
         let old = SavedTable { revision, ..edited_table(&[FURTHER_GOAL], &[crash()]) };
         Difference::new(&old, &edited_table(&[FURTHER_GOAL], &[crash().missing(demand, 40)]), 0.0).outcome()
@@ -397,7 +397,10 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
         assert_eq!(Difference::new(&weak, &strong, 0.0).lost_guarantees, []);
 
         // A later version may be unable to read the old scenario.
-        assert_eq!(Difference::new(&SavedTable { testbed: None, ..strong }, &weak, 0.0).lost_guarantees, []);
+        assert_eq!(
+            Difference::new(&SavedTable { under_test: None, ..strong }, &weak, 0.0).lost_guarantees,
+            []
+        );
     }
 }
 
@@ -527,14 +530,14 @@ fn new_runs_keep_a_saved_violation_and_miss_no_row_for_lack_of_time() {
 
 #[test]
 fn a_row_gets_the_rounds_that_its_failures_need() {
-    let testbed = testbed(&[]);
+    let under_test = under_test(&[]);
     let with_rounds = |row: ExampleRow, rounds: u64| {
         let mut row = row.build();
-        row.seeds = (0..rounds).map(|round| round * testbed.seeds_per_round()).collect();
+        row.seeds = (0..rounds).map(|round| round * under_test.seeds_per_round()).collect();
         row
     };
     let first_rounds = |row, effort| {
-        let rounds = Rounds::new(&testbed, &[row, with_rounds(self::row("no-fault"), 12)], effort);
+        let rounds = Rounds::new(&under_test, &[row, with_rounds(self::row("no-fault"), 12)], effort);
         rounds.of(id("leader-crash")).expect("it is compared").len()
     };
 
@@ -553,7 +556,7 @@ fn a_row_gets_the_rounds_that_its_failures_need() {
     }
 
     for (effort, most) in [(full, 384), (Effort::Glance, 48)] {
-        let mut rounds = Rounds::new(&testbed, &[], effort);
+        let mut rounds = Rounds::new(&under_test, &[], effort);
         while rounds.double(&[id("leader-crash")]) {}
         assert_eq!(
             ["leader-crash", "no-fault"].map(|row| rounds.of(id(row)).map(<[u64]>::len)),

@@ -5,7 +5,7 @@ use super::figures::{Badge, availability, how_often, leniency, sentence};
 use super::worst_runs::WorstRun;
 use crate::render::html::{code, outage_chart};
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Course, Row};
+use squall_fuzzer::failure_modes::{Row, ServiceGrade};
 use squall_judges::report::{option_for, program_for, shell_word};
 
 pub(super) struct Card<'a> {
@@ -71,14 +71,14 @@ impl Card<'_> {
         sides.extend(run.after.as_ref().map(|(title, after)| (*title, after)));
 
         // A slow cluster may still serve all its load.
-        let with_latency = run.misses_latency || row.impact.course == Course::Degraded;
+        let with_latency = run.misses_latency || row.impact.course == ServiceGrade::Degraded;
         let title = format!("Service over time in the worst run of {}", row.id);
         outage_chart((row.id.name(), &title, &content.how_long(row)), &sides, with_latency).picture()
     }
 
     /// The command that repeats the worst run, if that was written.
     fn command(&self) -> Option<String> {
-        let implementation = self.content.testbed.plan.cluster.implementation;
+        let implementation = self.content.under_test.plan.cluster.implementation;
         let verb = if self.row.is_weak() { "explain" } else { "run" };
         let file = shell_word(self.row.file.as_ref()?);
         Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))

@@ -4,7 +4,7 @@ use super::Content;
 use crate::fuzz::failure_modes::notes::long_time;
 use crate::fuzz::failure_modes::text::time;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Course, Excuse, Row, Standing};
+use squall_fuzzer::failure_modes::{Excuse, Row, RowStatus, ServiceGrade};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted, percent};
 
@@ -26,14 +26,14 @@ pub(super) enum Badge {
 impl Badge {
     pub(super) fn of_row(row: &Row) -> Self {
         match row.standing {
-            Standing::Fails if row.verdict() == RunVerdict::Safety => Self::Unsafe,
-            Standing::Fails => Self::Fails,
-            Standing::Excused(Excuse::Accepted) => Self::Accepted,
-            Standing::Excused(Excuse::AssumedCapacity) => Self::MayFail,
-            Standing::Excused(Excuse::FailsWithoutFault) => Self::FailsAnyway,
-            Standing::Untested => Self::NoVerdict,
-            Standing::Passes if row.is_degraded() => Self::Degraded,
-            Standing::Passes => Self::Passes,
+            RowStatus::Fails if row.verdict() == RunVerdict::Safety => Self::Unsafe,
+            RowStatus::Fails => Self::Fails,
+            RowStatus::Excused(Excuse::Accepted) => Self::Accepted,
+            RowStatus::Excused(Excuse::AssumedCapacity) => Self::MayFail,
+            RowStatus::Excused(Excuse::FailsWithoutFault) => Self::FailsAnyway,
+            RowStatus::Untested => Self::NoVerdict,
+            RowStatus::Passes if row.is_degraded() => Self::Degraded,
+            RowStatus::Passes => Self::Passes,
         }
     }
 
@@ -66,8 +66,8 @@ impl Content<'_> {
             // Such a run ends at the violation, so its outage means nothing.
             _ if row.verdict() == RunVerdict::Safety => "breaks a safety rule".into(),
             _ if row.leaves_member_behind() => "a member never catches up".into(),
-            (Course::Never, _) => "does not recover".into(),
-            (Course::Degraded | Course::Down, 0) => "poor service, but no outage".into(),
+            (ServiceGrade::Never, _) => "does not recover".into(),
+            (ServiceGrade::Degraded | ServiceGrade::Down, 0) => "poor service, but no outage".into(),
             (_, 0) => "no outage".into(),
             (_, worst) if hits_only_some => format!("some clients unserved for up to {}", time(worst)),
             (_, worst) => format!("no {} for up to {}", self.what_is_lost(), time(worst)),
@@ -77,8 +77,8 @@ impl Content<'_> {
     /// The result of the same row with the plan; none without a plan.
     pub(super) fn with_plan(&self, row: &Row) -> Option<Html> {
         let plan = self.planned?;
-        let is_gone =
-            row.id.is_about_layout() && plan.testbed.weaknesses_of_layout().all(|(name, _)| name != row.id);
+        let is_gone = row.id.is_about_layout()
+            && plan.under_test.weaknesses_of_layout().all(|(name, _)| name != row.id);
         Some(match plan.row(row.id) {
             // The worst of so few runs would look like a gain.
             Some(planned) if plan.unchanged.contains(&row.id) => {
@@ -111,30 +111,30 @@ impl Content<'_> {
 
         let course = match impact.course {
             _ if row.is_calm() || row.verdict() > RunVerdict::Expectation => return outage,
-            Course::Unaffected => return outage,
-            Course::ByItself => "The cluster recovers by itself.",
-            Course::Degraded => "Service can stay poor until the fault ends.",
-            Course::Down => "Service can stay down until the fault ends.",
-            Course::Never if row.leaves_member_behind() => {
+            ServiceGrade::Unaffected => return outage,
+            ServiceGrade::ByItself => "The cluster recovers by itself.",
+            ServiceGrade::Degraded => "Service can stay poor until the fault ends.",
+            ServiceGrade::Down => "Service can stay down until the fault ends.",
+            ServiceGrade::Never if row.leaves_member_behind() => {
                 "A member is still behind when the worst run ends."
             }
-            Course::Never => "Service is not back when the worst run ends.",
+            ServiceGrade::Never => "Service is not back when the worst run ends.",
         };
         format!("{outage} {course}")
     }
 
     /// Why a row fails, or has no verdict; none if it passes.
     pub(super) fn why(&self, row: &Row) -> Option<String> {
-        let of_layout = self.testbed.weaknesses_of_layout().find(|(name, _)| *name == row.id);
+        let of_layout = self.under_test.weaknesses_of_layout().find(|(name, _)| *name == row.id);
         match (row.verdict(), of_layout) {
             (RunVerdict::Pass, _) => None,
             (RunVerdict::Expectation, Some((_, why))) => Some(why),
-            _ => Some(row.failure_with_advice(self.testbed)),
+            _ => Some(row.failure_with_advice(self.under_test)),
         }
     }
 
     const fn what_is_lost(&self) -> &'static str {
-        if self.testbed.plan.clients.is_some() { "service" } else { "leader" }
+        if self.under_test.plan.clients.is_some() { "service" } else { "leader" }
     }
 }
 
@@ -163,7 +163,7 @@ pub(super) fn availability(row: &Row) -> String {
     text += if row.is_calm() { "." } else { " on average during a long fault." };
 
     // These explain why a row is degraded although its operations succeed.
-    if let Some(wait) = impact.mean_wait_ns.filter(|_| impact.course == Course::Degraded) {
+    if let Some(wait) = impact.mean_wait_ns.filter(|_| impact.course == ServiceGrade::Degraded) {
         text += &format!(" Clients wait {} on average.", time(wait));
     }
     if impact.repeats_elections {

@@ -14,20 +14,20 @@ mod worst_runs;
 pub(crate) use run_links::RunLinks;
 pub(crate) use worst_runs::WorstRuns;
 
-use super::plan::RemedyPlan;
+use super::fix::RemedyPlan;
 use crate::render::html::{blocks, styled_page};
 use crate::render::page::Block;
 use card::Card;
 use figures::Badge;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Family, Row, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Family, Row};
 
 const STYLE: Html = Html::from_already_escaped_const(include_str!("page.css"));
 
 /// What the page says.
 pub(crate) struct Content<'a> {
     pub(crate) title: &'a str,
-    pub(crate) testbed: &'a Testbed,
+    pub(crate) under_test: &'a ClusterUnderTest,
     /// The worst first.
     pub(crate) rows: &'a [Row],
     /// The plan with its own table, which may have other voters, sites and rows.

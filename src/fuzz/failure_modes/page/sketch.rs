@@ -6,7 +6,7 @@ use maud::{Html, html};
 use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_core::trace::ActionKind;
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::ClusterUnderTest;
 use squall_judges::report::format::counted;
 use squall_judges::report::{FaultSpan, Report};
 use std::f64::consts::TAU;
@@ -25,19 +25,19 @@ const MOST_LABELLED: u32 = 9;
 const LONGEST_SITE: usize = 10;
 
 /// A drawing of each fault of a run. One that recurs is drawn as it first came.
-pub(super) fn sketches(testbed: &Testbed, report: &Report) -> Html {
+pub(super) fn sketches(under_test: &ClusterUnderTest, report: &Report) -> Html {
     let begun: Vec<&FaultSpan> = report.faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
 
     // An operation may bring in nodes that are no members at first.
     let leaders = report.leaderships.iter().map(|leadership| leadership.leader);
     let involved = begun.iter().flat_map(|fault| fault.nodes.iter()).chain(leaders);
-    let size = involved.map(|node| node.0).fold(members(testbed), u32::max);
+    let size = involved.map(|node| node.0).fold(members(under_test), u32::max);
 
     let mut sketches: Vec<Sketch<'_>> = Vec::new();
     for fault in &begun {
         if sketches.iter().all(|known| mode_of(known.fault) != mode_of(fault)) {
             let times = begun.iter().filter(|other| mode_of(other) == mode_of(fault)).count();
-            sketches.push(Sketch { testbed, size, fault, times, leader: leader_at_start(fault, report) });
+            sketches.push(Sketch { under_test, size, fault, times, leader: leader_at_start(fault, report) });
         }
     }
 
@@ -55,8 +55,8 @@ pub(super) fn sketches(testbed: &Testbed, report: &Report) -> Html {
 }
 
 /// The number of nodes that are members at first.
-const fn members(testbed: &Testbed) -> u32 {
-    testbed.plan.cluster.voters + testbed.plan.cluster.learners
+const fn members(under_test: &ClusterUnderTest) -> u32 {
+    under_test.plan.cluster.voters + under_test.plan.cluster.learners
 }
 
 /// The name of a fault without the number of its repetition.
@@ -72,7 +72,7 @@ fn leader_at_start(fault: &FaultSpan, report: &Report) -> Option<NodeId> {
 }
 
 struct Sketch<'a> {
-    testbed: &'a Testbed,
+    under_test: &'a ClusterUnderTest,
     /// The number of nodes that are drawn.
     size: u32,
     fault: &'a FaultSpan,
@@ -155,11 +155,11 @@ impl Sketch<'_> {
 
     /// The role of a node unless it is a follower, and its site.
     fn label(&self, node: NodeId) -> String {
-        let Testbed { plan, layout, .. } = self.testbed;
+        let ClusterUnderTest { plan, layout, .. } = self.under_test;
         let role = match node {
             _ if self.leader == Some(node) => Some("leader"),
             _ if plan.cluster.is_witness(node) => Some("witness"),
-            _ if node.0 > members(self.testbed) => Some("new"),
+            _ if node.0 > members(self.under_test) => Some("new"),
             _ if node.0 > plan.cluster.voters => Some("learner"),
             _ => None,
         };
@@ -204,8 +204,8 @@ mod tests {
             (at: "3s", do: Crash(Node(1)))])"#;
         let (plan, _) = squall_language::scenario::read(text).expect("a scenario");
 
-        let drawn =
-            sketches(&Testbed::new(&plan, text, None), &Run::new(&plan).judge().report()).into_string();
+        let drawn = sketches(&ClusterUnderTest::new(&plan, text, None), &Run::new(&plan).judge().report())
+            .into_string();
         assert_eq!(drawn.matches(">n5</text>").count(), 3, "{drawn}");
     }
 }

@@ -4,7 +4,7 @@ use super::Content;
 use super::figures::{Badge, how_often, sentence};
 use crate::fuzz::failure_modes::notes::is_counted;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Course, Row};
+use squall_fuzzer::failure_modes::{Row, ServiceGrade};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::percent;
 
@@ -21,9 +21,9 @@ pub(super) fn what_fails(content: &Content<'_>) -> Html {
         section #summary {
             h2 { "What fails" }
             p {
-                "Most of the simulated faults last " (content.testbed.schedule.long()) ". "
+                "Most of the simulated faults last " (content.under_test.schedule.long()) ". "
                 "The goal is to stay safe and to recover"
-                @for (index, expectation) in content.testbed.goal.kept.iter().enumerate() {
+                @for (index, expectation) in content.under_test.goal.kept.iter().enumerate() {
                     (if index == 0 { ", and to meet " } else { ", " }) code { (expectation) }
                 }
                 "."
@@ -64,7 +64,7 @@ fn weakness(content: &Content<'_>, row: &Row) -> Html {
                 br;
                 (content.result(row))
                 // A longer fault would mean a longer outage.
-                @if row.impact.course == Course::Down { br; small { "Down until the fault ends" } }
+                @if row.impact.course == ServiceGrade::Down { br; small { "Down until the fault ends" } }
             }
             @if let Some(result) = content.with_plan(row) { div { small { "With the plan" } br; (result) } }
         }

@@ -3,14 +3,14 @@
 use super::Content;
 use super::sketch::sketches;
 use crate::experiment::Runner;
-use crate::fuzz::failure_modes::plan::RemedyPlan;
+use crate::fuzz::failure_modes::fix::RemedyPlan;
 use crate::render::html::Service;
 use crate::render::run_page;
 use crate::system::files::was_interrupted;
 use maud::Html;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::Time;
-use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::{Judgement, Judges, Report, RunVerdict};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -50,7 +50,7 @@ impl WorstRuns {
 
         let mut runs = Vec::new();
         let bar = |rows| Progress::of_stage("drawing the page", rows);
-        runner.for_runs_like(&content.testbed.plan).each(
+        runner.for_runs_like(&content.under_test.plan).each(
             content.rows.len() as u64,
             bar,
             repeat,
@@ -72,9 +72,9 @@ impl WorstRuns {
 
 impl WorstRun {
     fn repeat(content: &Content<'_>, row: &Row, with_page: bool) -> Self {
-        let testbed = content.testbed;
+        let under_test = content.under_test;
         let about = format!("The worst run with {}.", row.id);
-        let before = Plan { about, ..row.beginning_of_worst_run(testbed, testbed) };
+        let before = Plan { about, ..row.beginning_of_worst_run(under_test, under_test) };
         let after = content.planned.and_then(|plan| with_plan(plan, row));
 
         let (report, page) = if with_page {
@@ -92,8 +92,8 @@ impl WorstRun {
         let mut missed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
         Self {
             row: row.id,
-            sketches: sketches(testbed, &report),
-            before: Service::of_run(&report, start_of_figures(row, testbed)),
+            sketches: sketches(under_test, &report),
+            before: Service::of_run(&report, start_of_figures(row, under_test)),
             after,
             misses_latency: missed
                 .any(|expected| matches!(expected.expectation, Expectation::Latency { .. })),
@@ -113,14 +113,14 @@ fn with_plan(plan: &RemedyPlan, row: &Row) -> Option<(&'static str, Service)> {
         ("The worst run with the plan", planned)
     };
 
-    let testbed = plan.testbed_of(row.id);
-    let report = report_for_pictures(&shown.beginning_of_worst_run(testbed, testbed));
-    Some((title, Service::of_run(&report, start_of_figures(planned, testbed))))
+    let under_test = plan.cluster_of(row.id);
+    let report = report_for_pictures(&shown.beginning_of_worst_run(under_test, under_test));
+    Some((title, Service::of_run(&report, start_of_figures(planned, under_test))))
 }
 
 /// The figures of a row leave out the warm-up, unless that is where it fails.
-fn start_of_figures(row: &Row, testbed: &Testbed) -> Time {
-    if row.fails_by_cold_start() { Time::ZERO } else { testbed.schedule.start }
+fn start_of_figures(row: &Row, under_test: &ClusterUnderTest) -> Time {
+    if row.fails_by_cold_start() { Time::ZERO } else { under_test.schedule.start }
 }
 
 /// A report without causes, and without evidence and lost writes, each of which may cost another run.

@@ -4,7 +4,7 @@
 //! when its term and its log have changed, and it may report a new term only after it has acted in it.
 
 use super::elections::Elections;
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::{Entry, Mistake, ModelState};
 use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Content, Function};
@@ -67,7 +67,7 @@ impl Acknowledgements {
         }
     }
 
-    pub(super) fn makes(&mut self, step: &mut Step<'_>, elections: &Elections, message: &Message) {
+    pub(super) fn makes(&mut self, step: &mut JudgedStep<'_>, elections: &Elections, message: &Message) {
         let node = step.node;
         match message.content {
             Some(Content::Entries { after: (index, term), .. }) if message.term == node.term() => {
@@ -89,7 +89,7 @@ impl Acknowledgements {
     }
 
     /// A node takes on the term of its leader, and refuses the entries of earlier ones.
-    fn judge_term(&self, step: &mut Step<'_>, elections: &Elections, message: &Message, index: Index) {
+    fn judge_term(&self, step: &mut JudgedStep<'_>, elections: &Elections, message: &Message, index: Index) {
         let Message { from: node, to: leader, term, .. } = *message;
         let own = step.node.term().max(step.node.hard_state.term);
         let is_due = index <= self.followers[node.slot()].offered[leader.slot()].max(step.node.commit);
@@ -102,7 +102,7 @@ impl Acknowledgements {
 
     /// Entries that a follower has acknowledged can't conflict with those of the same leader, which may have
     /// counted them. It is only doubtful to drop others that the leader has.
-    pub(super) fn truncates(&mut self, step: &Step<'_>, from: Index) {
+    pub(super) fn truncates(&mut self, step: &JudgedStep<'_>, from: Index) {
         let (node, log) = (step.node.id, &step.node.memory.log);
         let (term, index) = self.followers[node.slot()].promised;
         let has_same_entry = |leader: &&Node| {
@@ -126,7 +126,7 @@ impl Acknowledgements {
 
     /// A step of any node begins, so the last one is over.
     #[inline]
-    pub(super) fn begins_step(&mut self, step: &mut Step<'_>) {
+    pub(super) fn begins_step(&mut self, step: &mut JudgedStep<'_>) {
         let Some(dropped) = self.dropped.take() else { return };
         let (node, needed, mistake) = *dropped;
 
@@ -139,7 +139,7 @@ impl Acknowledgements {
 }
 
 /// A follower acknowledges only entries that are its leader's. Every leader has those that are committed.
-fn judge_entry(step: &mut Step<'_>, message: &Message, index: Index) {
+fn judge_entry(step: &mut JudgedStep<'_>, message: &Message, index: Index) {
     let Message { from: node, to: leader, term, .. } = *message;
     let receiver = &step.view.nodes[leader.slot()];
     if index <= step.node.commit || !receiver.leads(term) {
@@ -158,7 +158,7 @@ fn judge_entry(step: &mut Step<'_>, message: &Message, index: Index) {
 
 /// A follower notes an acknowledgement that leaves once the write `after` is durable.
 #[inline(always)]
-pub(super) fn waits_for(step: &mut Step<'_>, index: Index, after: WriteId) {
+pub(super) fn waits_for(step: &mut JudgedStep<'_>, index: Index, after: WriteId) {
     if !step.node.disk.reaches(index, after) {
         step.object(Wrong::AcknowledgedEarly { node: step.node.id, index });
     }
@@ -166,7 +166,7 @@ pub(super) fn waits_for(step: &mut Step<'_>, index: Index, after: WriteId) {
 
 /// An acknowledgement leaves only when that very entry is durable, and not merely another at its index.
 #[inline]
-pub(super) fn sends(step: &mut Step<'_>, message: &Message) {
+pub(super) fn sends(step: &mut JudgedStep<'_>, message: &Message) {
     // A later leader may have replaced the entry since it was durable.
     if let (Some(Content::Acknowledgement(index)), Some(term)) = (message.content, message.acknowledged_term)
         && message.term == step.node.term()

@@ -1,6 +1,6 @@
 //! Which copies of an entry a leader may count (Raft paper, figure 2 and section 5.4.2).
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::Entry;
 use crate::ids::{Address, Index, NodeId, NodeSet, Term};
 use crate::replica::{Content, Role};
@@ -49,7 +49,7 @@ impl Commits {
     /// A leader notes that a follower has its log up to this entry. A follower that takes several messages
     /// between two writes need never store it, if one of them is from a later leader.
     #[inline(always)]
-    pub(super) fn counts(&self, step: &mut Step<'_>, follower: NodeId, index: Index) {
+    pub(super) fn counts(&self, step: &mut JudgedStep<'_>, follower: NodeId, index: Index) {
         let (leader, slot) = (step.node, follower.0.wrapping_sub(1) as usize);
         if leader.role() == Role::Leader
             && let Some(term) = leader.memory.log.term_at(index)
@@ -68,8 +68,8 @@ impl Commits {
 
     /// A leader is the first to commit an entry of an earlier term only once a quorum has one of its own
     /// term, or all voters have the entry. Otherwise a later leader may replace it (figure 8).
-    pub(super) fn commits_first(&self, step: &mut Step<'_>, index: Index, earlier: Term) {
-        let Step { view, node, .. } = *step;
+    pub(super) fn commits_first(&self, step: &mut JudgedStep<'_>, index: Index, earlier: Term) {
+        let JudgedStep { view, node, .. } = *step;
         let term = node.term();
         if node.role() != Role::Leader || earlier >= term || index <= self.0[node.id.slot()].told {
             return;

@@ -1,7 +1,7 @@
 //! Steps that are usually wrong, though software may have a reason that no record shows. They fail no run,
 //! so only an inquiry looks for them. Each record is judged by the view after it.
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::Checkers;
 use crate::check::mistake::{Entry, Mistake, ModelState, in_words};
 use crate::collections::IdMap;
@@ -54,7 +54,7 @@ impl Doubts {
             _ => {}
         }
 
-        let Some(step) = &mut Step::new(view, record, findings) else { return };
+        let Some(step) = &mut JudgedStep::new(view, record, findings) else { return };
         let messages = steps.strict.as_deref().map(|(messages, _)| messages);
         let trigger = self.arrival.filter(|(delivered, _)| Some(*delivered) == record.cause);
         match (record.body, trigger) {
@@ -114,7 +114,7 @@ impl Doubts {
     }
 
     /// A candidate may write its term first and its vote later, which takes nothing back.
-    fn writes_vote(&mut self, step: &Step<'_>, term: Term, vote: Option<NodeId>) {
+    fn writes_vote(&mut self, step: &JudgedStep<'_>, term: Term, vote: Option<NodeId>) {
         let node = step.node.id;
         let before = self.written.insert(node, HardState { term, vote });
         if vote.is_none() && before == Some(HardState { term, vote: Some(node) }) {
@@ -122,7 +122,7 @@ impl Doubts {
         }
     }
 
-    fn sends(&mut self, step: &mut Step<'_>, message: &Message) {
+    fn sends(&mut self, step: &mut JudgedStep<'_>, message: &Message) {
         let Message { from, to, term, .. } = *message;
         if message.grants_vote && self.stood.get(&from) == Some(&term) {
             match self.withdrawn.get(&(from, term)) {
@@ -142,7 +142,7 @@ impl Doubts {
         }
     }
 
-    fn receives(&mut self, step: &Step<'_>, message: &Message) {
+    fn receives(&mut self, step: &JudgedStep<'_>, message: &Message) {
         let Message { from, to, term, .. } = *message;
         self.arrival = Some((step.record, *message));
 
@@ -164,8 +164,8 @@ impl Doubts {
     }
 
     /// A leader is judged by the answers that it has got. To trust a false one is no mistake.
-    fn commits_first(&self, step: &mut Step<'_>, index: Index) {
-        let Step { view, node: leader, .. } = *step;
+    fn commits_first(&self, step: &mut JudgedStep<'_>, index: Index) {
+        let JudgedStep { view, node: leader, .. } = *step;
         let (node, term, members) = (leader.id, leader.term(), *leader.members());
         let ids = || view.nodes.iter().map(|other| other.id);
 
@@ -200,7 +200,7 @@ impl Doubts {
     }
 
     /// If a node answers a read without an entry that was committed before, says what it has relied on.
-    fn answers(&mut self, step: &mut Step<'_>, call: (Address, CallId)) {
+    fn answers(&mut self, step: &mut JudgedStep<'_>, call: (Address, CallId)) {
         let Some(Record { id, body: Body::Served { at, applied, right, .. }, .. }) = self.served.take()
         else {
             return;
@@ -233,7 +233,7 @@ impl Doubts {
 }
 
 /// A crash must not take back what a message says. `binds` is whether it commits its sender to its term.
-fn judge_durability(step: &mut Step<'_>, message: &Message, binds: bool) {
+fn judge_durability(step: &mut JudgedStep<'_>, message: &Message, binds: bool) {
     use Function::{PreVote, PreVoteReply, RequestVote};
     let Message { from: node, to, term, function, .. } = *message;
     let Node { disk, memory, .. } = step.node;
@@ -260,7 +260,7 @@ fn judge_durability(step: &mut Step<'_>, message: &Message, binds: bool) {
 }
 
 /// A follower appends an entry upon this message, which has to pass the consistency check.
-fn appends(step: &mut Step<'_>, message: &Message) {
+fn appends(step: &mut JudgedStep<'_>, message: &Message) {
     if let Some(Content::Entries { after: (index, term), .. }) = message.content
         && let Some(own) = step.node.memory.log.term_at(index).filter(|own| *own != term)
     {
@@ -270,7 +270,7 @@ fn appends(step: &mut Step<'_>, message: &Message) {
 }
 
 /// A follower commits an entry upon a message of its leader, which has to have the same one.
-fn follows_commit(step: &mut Step<'_>, leader: NodeId, entry: Entry) {
+fn follows_commit(step: &mut JudgedStep<'_>, leader: NodeId, entry: Entry) {
     let sender = &step.view.nodes[leader.slot()];
     if sender.leads(step.node.term())
         && let Some(theirs) = sender.memory.log.term_at(entry.index).filter(|theirs| *theirs != entry.term)
@@ -280,7 +280,7 @@ fn follows_commit(step: &mut Step<'_>, leader: NodeId, entry: Entry) {
 }
 
 /// Until a leader has committed in its term, an earlier leader's change may still be under way.
-fn changes_members(step: &mut Step<'_>, index: Index) {
+fn changes_members(step: &mut JudgedStep<'_>, index: Index) {
     if let Some(change) = step.view.members.succession(step.node, index)
         && change.old.voters != change.new.voters
         && !change.new.is_joint()

@@ -3,7 +3,7 @@
 //! Software may send before it has written (thesis, section 10.2.1), and may write in any order that it can
 //! recover from. So each rule here objects only to a step that a crash at that moment would make harmful.
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::Entry;
 use crate::ids::{NodeSet, Term};
 use crate::replica::{Function, Role};
@@ -13,7 +13,7 @@ use crate::view::Message;
 /// entries with the same indexes.
 ///
 /// Premise: the software stores its term. A sole voter is exempt, since most win in the step that writes it.
-pub(super) fn leads(step: &mut Step<'_>, term: Term) {
+pub(super) fn leads(step: &mut JudgedStep<'_>, term: Term) {
     let node = step.node;
     if node.disk.hard_state.term < term
         && node.hard_state.term == term
@@ -25,7 +25,7 @@ pub(super) fn leads(step: &mut Step<'_>, term: Term) {
 
 /// A message leaves its node. Until its term is durable, a crash lets the node stand in that term again.
 #[inline(always)]
-pub(super) fn sends(step: &mut Step<'_>, message: &Message) {
+pub(super) fn sends(step: &mut JudgedStep<'_>, message: &Message) {
     if step.node.disk.hard_state.term < message.term {
         sends_before_term(step, message);
     }
@@ -33,7 +33,7 @@ pub(super) fn sends(step: &mut Step<'_>, message: &Message) {
 
 /// Premise: the software stores its term, and describes its messages.
 #[cold]
-fn sends_before_term(step: &mut Step<'_>, message: &Message) {
+fn sends_before_term(step: &mut JudgedStep<'_>, message: &Message) {
     let (node, term) = (step.node.id, message.term);
     if step.node.hard_state.term == Term::ZERO || step.node.term() != term {
         return;
@@ -53,7 +53,7 @@ fn sends_before_term(step: &mut Step<'_>, message: &Message) {
 ///
 /// Premise: the software [can't start](crate::replica::Software::needs_term_before_log) from a log that is
 /// ahead of its term. etcd can, and writes its entries first.
-pub(super) fn writes(step: &mut Step<'_>, what: &'static str, entry: Entry) {
+pub(super) fn writes(step: &mut JudgedStep<'_>, what: &'static str, entry: Entry) {
     let written = step.node.hard_state.term;
     if entry.term > written {
         step.object(Wrong::LogBeforeTerm { node: step.node.id, what, entry, written });

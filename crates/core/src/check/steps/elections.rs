@@ -1,6 +1,6 @@
 //! The rules for voting, leading and following (Raft paper, sections 5.2 and 5.4.1).
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::{ModelState, in_words};
 use crate::collections::IdMap;
 use crate::ids::{Epoch, Index, NodeId, NodeSet, RecordId, Term};
@@ -82,7 +82,7 @@ impl Elections {
     }
 
     /// A vote that a node finds on its disk is for a candidate of that term, or was left from earlier.
-    pub(super) fn has_booted(&mut self, mut step: Step<'_>, epoch: Epoch) {
+    pub(super) fn has_booted(&mut self, mut step: JudgedStep<'_>, epoch: Epoch) {
         let node = step.node.id;
         self.logs_at_vote[node.slot()] = Last::default();
 
@@ -97,7 +97,7 @@ impl Elections {
 
     /// A node becomes leader, after [`Self::stands`]. Premise: the software marks its votes, so that they are
     /// a quorum.
-    pub(super) fn wins(&mut self, mut step: Step<'_>, term: Term) {
+    pub(super) fn wins(&mut self, mut step: JudgedStep<'_>, term: Term) {
         let leader = step.node.id;
         let Some(Candidacy { last, votes }) = self.candidacies.get_mut(&(leader, term)) else { return };
         let (last, votes) = (*last, std::mem::take(votes));
@@ -167,7 +167,7 @@ impl Elections {
         }
     }
 
-    pub(super) fn makes(&mut self, step: &mut Step<'_>, message: &Message) {
+    pub(super) fn makes(&mut self, step: &mut JudgedStep<'_>, message: &Message) {
         let (node, term) = (step.node.id, message.term);
         if message.grants_vote {
             self.votes_for(step, message.to, term);
@@ -188,7 +188,7 @@ impl Elections {
     }
 
     /// A node asks for votes or pre-votes in a term, and names its last entry.
-    fn claims_log(&mut self, step: &mut Step<'_>, term: Term, claimed: Last) {
+    fn claims_log(&mut self, step: &mut JudgedStep<'_>, term: Term, claimed: Last) {
         let (node, own) = (step.node.id, step.node.last_entry());
 
         // A transport may repeat a request after the candidate has lost, and has truncated its log.
@@ -200,7 +200,7 @@ impl Elections {
         }
     }
 
-    fn votes_for(&self, step: &mut Step<'_>, candidate: NodeId, term: Term) {
+    fn votes_for(&self, step: &mut JudgedStep<'_>, candidate: NodeId, term: Term) {
         let node = step.node.id;
         step.object(match self.requests.get(&(node, candidate, term)).copied() {
             Some(Request::Deserving) => return,
@@ -214,7 +214,7 @@ impl Elections {
 
     pub(super) fn changes_role(
         &mut self,
-        step: &mut Step<'_>,
+        step: &mut JudgedStep<'_>,
         (role, term): (Role, Term),
         leader: Option<NodeId>,
     ) {
@@ -240,7 +240,7 @@ impl Elections {
     }
 
     /// Premise: the software marks its votes.
-    fn leads(&mut self, step: &mut Step<'_>, term: Term) {
+    fn leads(&mut self, step: &mut JudgedStep<'_>, term: Term) {
         let node = step.node.id;
         let voters = self.voters(node, term);
 

@@ -4,7 +4,7 @@
 //! Implementations measure entries in different ways. So the rules count only the bytes that each of them
 //! counts, and allow for one message or entry more, which a limit lets pass whatever its size.
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::ModelState;
 use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId};
@@ -52,7 +52,7 @@ impl Flow {
         self.leaders[node.slot()] = Leader::default();
     }
 
-    pub(super) fn accepts(&mut self, step: &mut Step<'_>, options: Option<&Options>, index: Index) {
+    pub(super) fn accepts(&mut self, step: &mut JudgedStep<'_>, options: Option<&Options>, index: Index) {
         let Some(most) = options.and_then(|options| options.flow.max_uncommitted_bytes) else {
             return;
         };
@@ -82,7 +82,7 @@ impl Flow {
         }
     }
 
-    pub(super) fn makes(&mut self, step: &mut Step<'_>, options: Option<&Options>, message: &Message) {
+    pub(super) fn makes(&mut self, step: &mut JudgedStep<'_>, options: Option<&Options>, message: &Message) {
         let Some(options) = options else { return };
         let node = step.node.id;
         let windows = &mut self.leaders[node.slot()].windows;

@@ -3,7 +3,7 @@
 //! No leader makes that entry, so it needs a term of its own. Otherwise a survivor with a longer log has
 //! another entry with the same index and term, and replication never notices the difference.
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::Entry;
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::time::Time;
@@ -29,7 +29,7 @@ impl ForcedMembers {
     }
 
     /// A node has appended an entry that names members.
-    pub(super) fn appends(&mut self, mut step: Step<'_>, index: Index) {
+    pub(super) fn appends(&mut self, mut step: JudgedStep<'_>, index: Index) {
         let (node, log) = (step.node.id, &step.node.memory.log);
         if self.starting.take() == Some((node, step.time))
             && let Some(term) = log.term_at(index)

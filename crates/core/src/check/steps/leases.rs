@@ -1,6 +1,6 @@
 //! When a leader may read by its lease, and what its followers owe it (Raft thesis, section 6.4.1).
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::ModelState;
 use crate::collections::SortedMap;
 use crate::ids::{NodeId, NodeSet, Term};
@@ -79,7 +79,7 @@ impl Leases {
     }
 
     /// A node relies on its lease. `answered` is the term of the latest entry acknowledged to a client.
-    pub(super) fn reads(&self, mut step: Step<'_>, answered: Term) {
+    pub(super) fn reads(&self, mut step: JudgedStep<'_>, answered: Term) {
         let (node, term) = (step.node.id, step.node.term());
 
         // Premise: followers note the leases that they grant. Other software is known to rely on check-quorum
@@ -102,7 +102,7 @@ impl Leases {
     }
 
     /// A lease truly ends when too few promises are left for a quorum, whatever the leader's clock says.
-    fn check_true_end(&self, step: &mut Step<'_>) {
+    fn check_true_end(&self, step: &mut JudgedStep<'_>) {
         let node = step.node.id;
         let mut bound = NodeSet::from_iter([node]);
         for &(follower, (_, at, lasts)) in self.granted.iter() {
@@ -120,7 +120,7 @@ impl Leases {
     }
 
     /// A node sends its vote, which it may not while its leader's lease lasts, not even after a restart.
-    pub(super) fn votes(&self, mut step: Step<'_>, candidate: NodeId, term: Term) {
+    pub(super) fn votes(&self, mut step: JudgedStep<'_>, candidate: NodeId, term: Term) {
         let node = step.node.id;
         let Some(&(followed, at, lasts)) = self.granted.get(&node) else { return };
         let since = step.time.since(at);

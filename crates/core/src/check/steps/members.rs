@@ -1,13 +1,13 @@
 //! Who may stand, and how a leader may change the voters (Raft thesis, sections 4.1 to 4.3).
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::ids::{Index, NodeSet};
 use crate::replica::Members;
 use crate::view::Succession;
 
 /// A node stands for election. A former voter may have to, as long as its removal is not committed (4.2.2).
 #[inline(always)]
-pub(super) fn stands(step: &mut Step<'_>) {
+pub(super) fn stands(step: &mut JudgedStep<'_>) {
     if !step.view.members.ever_voters.contains(step.node.id) {
         step.object(Wrong::StoodWithoutVote { node: step.node.id });
     }
@@ -15,7 +15,7 @@ pub(super) fn stands(step: &mut Step<'_>) {
 
 /// A node goes by the members of this entry. Premise: it has appended the entry as the leader, and Squall can
 /// read the members in it.
-pub(super) fn changes(mut step: Step<'_>, index: Index) {
+pub(super) fn changes(mut step: JudgedStep<'_>, index: Index) {
     let Some(Succession { old, new, is_old_committed }) = step.view.members.succession(step.node, index)
     else {
         return;

@@ -88,7 +88,7 @@ struct StrictRules {
 }
 
 /// The record of a node that a rule judges.
-struct Step<'a> {
+struct JudgedStep<'a> {
     view: &'a View,
     node: &'a Node,
     record: RecordId,
@@ -96,7 +96,7 @@ struct Step<'a> {
     findings: &'a mut Findings,
 }
 
-impl<'a> Step<'a> {
+impl<'a> JudgedStep<'a> {
     /// `None` for a record of a client or of the world.
     #[inline(always)]
     fn new(view: &'a View, record: &Record, findings: &'a mut Findings) -> Option<Self> {
@@ -197,7 +197,7 @@ impl Steps {
         findings: &mut Findings,
     ) {
         let Some(node) = view.nodes.get(note.node.slot()) else { return };
-        let mut step = Step { view, node, record: note.record, time: note.time, findings };
+        let mut step = JudgedStep { view, node, record: note.record, time: note.time, findings };
         match note.topic {
             Topic::Matched { follower, index } => self.commits.counts(&mut step, follower, index),
             Topic::Acknowledges { index, after } => acknowledgements::waits_for(&mut step, index, after),
@@ -212,7 +212,7 @@ impl Steps {
     }
 
     #[cold]
-    fn queues(&mut self, mut step: Step<'_>, to: NodeId) {
+    fn queues(&mut self, mut step: JudgedStep<'_>, to: NodeId) {
         if let Some((messages, rules)) = self.strict.as_deref_mut()
             && let Some(message) = messages.queue(step.node, to)
         {
@@ -228,7 +228,7 @@ impl Steps {
             return;
         }
 
-        let Some(mut step) = Step::new(view, record, findings) else { return };
+        let Some(mut step) = JudgedStep::new(view, record, findings) else { return };
         let node = step.node;
         match record.body {
             Body::Sent { to, term, grants_vote: true, .. } => {
@@ -267,7 +267,7 @@ impl Steps {
     /// Judges a record of any run by the view after it.
     #[inline(always)]
     pub(super) fn judge_after(&mut self, view: &View, record: &Record, findings: &mut Findings) {
-        let Some(step) = Step::new(view, record, findings) else { return };
+        let Some(step) = JudgedStep::new(view, record, findings) else { return };
         match record.body {
             Body::Membership { index, .. } => members::changes(step, index),
             Body::Booted { epoch, blank: false, .. } => self.elections.has_booted(step, epoch),
@@ -315,7 +315,7 @@ impl Steps {
     #[inline(never)]
     fn judge_message(&mut self, view: &View, peer: NodeId, record: &Record, findings: &mut Findings) {
         let Some((messages, rules)) = self.strict.as_deref_mut() else { return };
-        let Some(step) = &mut Step::new(view, record, findings) else { return };
+        let Some(step) = &mut JudgedStep::new(view, record, findings) else { return };
         match messages.follow(step.node, peer, record) {
             Passage::Unknown => self.strict = None,
             Passage::Nothing => {}
@@ -344,7 +344,7 @@ impl Steps {
     #[inline(never)]
     fn judge_other(&mut self, view: &View, record: &Record, findings: &mut Findings) {
         let Some((messages, rules)) = self.strict.as_deref_mut() else { return };
-        let Some(step) = &mut Step::new(view, record, findings) else {
+        let Some(step) = &mut JudgedStep::new(view, record, findings) else {
             return match record.body {
                 Body::FaultStarted { action: ActionKind::Campaign, nodes, .. } => {
                     nodes.iter().for_each(|node| rules.stability.may_stand(node));
@@ -407,7 +407,7 @@ impl Steps {
 
 impl StrictRules {
     /// A node decides to send a message, which may still have to wait for its disk.
-    fn makes(&mut self, step: &mut Step<'_>, elections: &mut Elections, message: &Message) {
+    fn makes(&mut self, step: &mut JudgedStep<'_>, elections: &mut Elections, message: &Message) {
         let options = self.options[step.node.id.slot()].as_ref();
         elections.makes(step, message);
         self.acknowledgements.makes(step, elections, message);

@@ -3,7 +3,7 @@
 //! A client notices an old state only if the very key that it reads has changed since. These rules object to
 //! the old state itself, and to an answer for which the node could not know its state to be current.
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::collections::IdMap;
 use crate::ids::{Address, CallId, Index, NodeId, NodeSet, RecordId};
 use crate::replica::{Members, ReadRight, Role};
@@ -49,7 +49,7 @@ impl Reads {
         self.acknowledged = self.acknowledged.max(index);
     }
 
-    pub(super) fn changes_quorum(&mut self, step: &Step<'_>) {
+    pub(super) fn changes_quorum(&mut self, step: &JudgedStep<'_>) {
         self.changed[step.node.id.slot()] = step.time;
     }
 
@@ -63,18 +63,23 @@ impl Reads {
         }
     }
 
-    pub(super) fn receives(&mut self, step: &Step<'_>, call: (Address, CallId)) {
+    pub(super) fn receives(&mut self, step: &JudgedStep<'_>, call: (Address, CallId)) {
         self.arrived = Some((call, step.time));
     }
 
-    pub(super) fn serves(&mut self, step: &Step<'_>, applied: Index, right: ReadRight) {
+    pub(super) fn serves(&mut self, step: &JudgedStep<'_>, applied: Index, right: ReadRight) {
         // A local read may be out of date.
         let served = Served { node: step.node.id, record: step.record, applied, right };
         self.served = (right != ReadRight::Local).then_some(served);
     }
 
     /// A node answers a call of a client.
-    pub(super) fn answers(&mut self, step: &mut Step<'_>, call: (Address, CallId), messages: &Messages) {
+    pub(super) fn answers(
+        &mut self,
+        step: &mut JudgedStep<'_>,
+        call: (Address, CallId),
+        messages: &Messages,
+    ) {
         let served = self.served.take().filter(|served| served.node == step.node.id);
         let Some((served, (began, owed))) = served.zip(self.open.remove(&call)) else { return };
         let Served { node, record, applied, right } = served;
@@ -97,7 +102,7 @@ impl Reads {
 
 /// What is wrong if a node has heard too little since a read began. Software numbers its questions in many
 /// ways, so any message counts as a question, and any later one from its receiver as the answer.
-fn unconfirmed(step: &Step<'_>, messages: &Messages, began: Time, has_waited: bool) -> Option<Wrong> {
+fn unconfirmed(step: &JudgedStep<'_>, messages: &Messages, began: Time, has_waited: bool) -> Option<Wrong> {
     let node = step.node.id;
     let mut heard = messages.heard_by(node);
 

@@ -1,7 +1,7 @@
 //! How a leader carries out the requests of an operator: transfers (Raft thesis, section 3.10) and membership
 //! changes (4.1).
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::{ModelState, in_words};
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::replica::{ChangeStep, Options, TransferStep};
@@ -33,7 +33,7 @@ impl Requests {
     /// lack entries: openraft's successor waits for them by itself.
     pub(super) fn transfers(
         &mut self,
-        step: &mut Step<'_>,
+        step: &mut JudgedStep<'_>,
         options: Option<&Options>,
         (to, stage): (NodeId, TransferStep),
     ) {
@@ -72,7 +72,12 @@ impl Requests {
     }
 
     /// A leader makes one change at a time.
-    pub(super) fn changes(&mut self, step: &mut Step<'_>, options: Option<&Options>, stage: ChangeStep) {
+    pub(super) fn changes(
+        &mut self,
+        step: &mut JudgedStep<'_>,
+        options: Option<&Options>,
+        stage: ChangeStep,
+    ) {
         let leader = step.node;
         let open = &mut self.changes[leader.id.slot()];
         match stage {
@@ -89,7 +94,7 @@ impl Requests {
 }
 
 /// Where members count once they are applied, a leader does not go by those that it has only appended.
-pub(super) fn goes_by(step: &mut Step<'_>, options: Option<&Options>, index: Index) {
+pub(super) fn goes_by(step: &mut JudgedStep<'_>, options: Option<&Options>, index: Index) {
     let node = step.node;
     let has_to_wait = options.is_some_and(|options| options.changes.count_once_applied());
     if has_to_wait && node.leads(node.term()) && index > step.view.committed {

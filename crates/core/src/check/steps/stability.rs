@@ -3,7 +3,7 @@
 //!
 //! Software may count time in ticks, and clocks drift. So a node is held to half of its minimum timeout.
 
-use super::{Step, Wrong};
+use super::{JudgedStep, Wrong};
 use crate::check::mistake::{ModelState, in_words};
 use crate::collections::{SortedMap, SortedSet};
 use crate::ids::{NodeId, NodeSet, Term};
@@ -121,7 +121,7 @@ impl Stability {
         *follower = Follower { heard, voted_up_to: node.term(), ..Follower::default() };
     }
 
-    pub(super) fn receives(&mut self, step: &Step<'_>, options: Option<&Options>, message: &Message) {
+    pub(super) fn receives(&mut self, step: &JudgedStep<'_>, options: Option<&Options>, message: &Message) {
         let (node, now) = (step.node, step.time);
         let Message { from, term, .. } = *message;
         let follower = &mut self.nodes[node.id.slot()];
@@ -179,7 +179,7 @@ impl Stability {
         }
     }
 
-    pub(super) fn makes(&mut self, step: &mut Step<'_>, options: Option<&Options>, message: &Message) {
+    pub(super) fn makes(&mut self, step: &mut JudgedStep<'_>, options: Option<&Options>, message: &Message) {
         let (node, now) = (step.node, step.time);
         let follower = &mut self.nodes[node.id.slot()];
         let (id, candidate) = (node.id, message.to);
@@ -222,7 +222,7 @@ impl Stability {
 
     pub(super) fn changes_role(
         &mut self,
-        step: &mut Step<'_>,
+        step: &mut JudgedStep<'_>,
         options: Option<&Options>,
         (role, term): (Role, Term),
     ) {
@@ -258,7 +258,7 @@ impl Stability {
 
 impl Request {
     /// Objects if a sticky node has granted this request. `did` says what it gave.
-    fn judge_grant(&self, step: &mut Step<'_>, is_sticky: bool, did: &'static str, candidate: NodeId) {
+    fn judge_grant(&self, step: &mut JudgedStep<'_>, is_sticky: bool, did: &'static str, candidate: NodeId) {
         if let Some(Contact { from: leader, at, .. }) = self.against.filter(|_| is_sticky) {
             let (node, since) = (step.node.id, self.at.since(at));
             step.object(Wrong::VoteAgainstLeader { node, did, candidate, since, leader });

@@ -1,7 +1,7 @@
 //! Each rule objects to a wrong step, and lets the nearest lawful one pass.
 
 use crate::check::mistake::Wrong;
-use crate::check::script::Script;
+use crate::check::record_builder::RecordBuilder;
 use crate::check::{Checkers, Inquiry, Verdict};
 use crate::ids::{Address, CallId, ClientId, Index, NodeId, RequestId, Term};
 use crate::replica::{
@@ -73,7 +73,7 @@ fn of_read(to: Address, kind: u8) -> Body {
 
 /// Three voters with timeouts of 150 to 300 ms.
 struct Story {
-    script: Script,
+    script: RecordBuilder,
     options: Options,
     judges_paper: bool,
     judges_options: bool,
@@ -89,7 +89,7 @@ impl Story {
         let mut options = Options::plain();
         configure(&mut options);
         Self {
-            script: Script::of(3),
+            script: RecordBuilder::of(3),
             options,
             judges_paper: true,
             judges_options: true,

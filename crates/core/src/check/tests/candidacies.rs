@@ -43,7 +43,7 @@ fn a_vote_on_disk_for_a_candidate_that_has_lost_its_term() {
 }
 
 /// Node 2 has an entry that is not committed and that node 3 lacks. Node 3 stands in term 2.
-fn uneven() -> Script {
+fn uneven() -> RecordBuilder {
     let mut s = settled();
     s.wakes(1).stores(1, 1, "b").wakes(2).stores(2, 1, "b");
     s.wakes(3).writes(3, 2, Some(3)).flushes(3).campaigns(3, 2);
@@ -79,7 +79,7 @@ fn a_log_may_grow_while_a_vote_waits_for_the_disk() {
 /// Of five nodes the first three vote. Node 1 has entries that add more voters, applies none, and is elected
 /// by node 2.
 fn elected_with_changes(voters: &[u32]) -> Verdict {
-    let mut s = Script::of(5);
+    let mut s = RecordBuilder::of(5);
     for (index, &count) in (1..).zip(voters) {
         let (part, nodes) = (MembersPart::Voters, (1..=count).map(NodeId).collect());
         s.wakes(1).appends(1, 1, "more");

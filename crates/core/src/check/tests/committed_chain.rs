@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn different_entries_committed_at_one_index() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     for node in [1, 3] {
         s.wakes(node).stores(node, 1, "a");
     }
@@ -25,7 +25,7 @@ fn an_entry_applied_that_is_another_than_the_committed_one() {
 
 #[test]
 fn an_entry_applied_that_nobody_committed() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).stores(1, 1, "a").applies(1, 1);
     s.is_guilty_of(&[CommittedChain]);
 }

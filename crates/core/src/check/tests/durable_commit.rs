@@ -40,18 +40,18 @@ fn a_node_counts_even_if_it_crashed_or_was_wiped_after_its_reply() {
 }
 
 /// n1 appends entry 2, which names these voters, and in a joint configuration the old ones.
-fn membership_change(voters: &[u32], outgoing: &[u32]) -> Script {
+fn membership_change(voters: &[u32], outgoing: &[u32]) -> RecordBuilder {
     let mut s = settled();
     s.wakes(1).stores(1, 1, "members");
     report_members(&mut s, 1, voters, outgoing);
     s
 }
 
-fn report_members(s: &mut Script, node: u32, voters: &[u32], outgoing: &[u32]) {
+fn report_members(s: &mut RecordBuilder, node: u32, voters: &[u32], outgoing: &[u32]) {
     report_members_at(s, node, 2, voters, outgoing);
 }
 
-fn report_members_at(s: &mut Script, node: u32, index: u64, voters: &[u32], outgoing: &[u32]) {
+fn report_members_at(s: &mut RecordBuilder, node: u32, index: u64, voters: &[u32], outgoing: &[u32]) {
     for (part, nodes) in [(MembersPart::Outgoing, outgoing), (MembersPart::Voters, voters)] {
         let nodes: NodeSet = nodes.iter().map(|id| NodeId(*id)).collect();
         if !nodes.is_empty() {
@@ -137,7 +137,7 @@ fn a_blank_node_counts_for_nothing_new() {
 }
 
 /// These disks begin or stop to lie about their flushes.
-fn lie(s: &mut Script, nodes: &[u32], begins: bool) {
+fn lie(s: &mut RecordBuilder, nodes: &[u32], begins: bool) {
     let (source, action) = (FaultSource::Fault(0), ActionKind::LoseFlush);
     let nodes: NodeSet = nodes.iter().map(|id| NodeId(*id)).collect();
     let body = match begins {

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn two_leaders_of_one_term_at_different_times() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).leads(1, 2).crashes(1);
     s.ms(500).wakes(2).leads(2, 2);
     s.is_guilty_of(&[ElectionSafety]);

@@ -10,7 +10,7 @@ fn executed(index: u64, operation: u64) -> Body {
     Body::Executed { index: Index(index), operation: Some(OperationId(operation)), command: Some(COMMAND) }
 }
 
-fn with_records(records: &[(u32, Body)]) -> Script {
+fn with_records(records: &[(u32, Body)]) -> RecordBuilder {
     let mut s = settled();
     for (node, body) in records {
         s.wakes(*node).record(NodeId(*node), *body);

@@ -1,6 +1,6 @@
 //! Violations of linearizability, and runs that come close.
 
-use super::super::script::Script;
+use super::super::record_builder::RecordBuilder;
 use super::super::{Property, Verdict};
 use super::settled;
 use crate::ids::Index;
@@ -10,7 +10,7 @@ use Property::Linearizability;
 const KEY: u32 = 3;
 
 /// The settled cluster with nine entries, committed and applied by the leader.
-fn nine() -> Script {
+fn nine() -> RecordBuilder {
     let mut s = settled();
     let words = "b c d e f g h i";
     s.ms(20).wakes(1).appends(1, 1, words).flushes(1).wakes(2).stores(2, 1, words).sends(2, 1, 1);
@@ -19,13 +19,13 @@ fn nine() -> Script {
 }
 
 /// An operation ends. It has found this value as written by this entry, or nothing if `index` is 0.
-fn ends(s: &mut Script, operation: u64, (value, index): (u64, u64), written: bool) {
+fn ends(s: &mut RecordBuilder, operation: u64, (value, index): (u64, u64), written: bool) {
     let previous = (index > 0).then_some(value);
     s.returns(1, operation, Outcome::Done { previous, previous_index: Index(index), written });
 }
 
 /// Operations one after the other. The number of each is the value that it writes.
-fn in_turn(s: &mut Script, operations: &[(u64, (u64, u64), bool)]) {
+fn in_turn(s: &mut RecordBuilder, operations: &[(u64, (u64, u64), bool)]) {
     for (operation, found, written) in operations {
         s.turns_to(1, *operation, KEY, *written);
         ends(s, *operation, *found, *written);
@@ -33,7 +33,7 @@ fn in_turn(s: &mut Script, operations: &[(u64, (u64, u64), bool)]) {
 }
 
 /// Operation 1 has written entry 5. Operation 2 has replaced that by entry 8.
-fn written() -> Script {
+fn written() -> RecordBuilder {
     let mut s = nine();
     in_turn(&mut s, &[(1, (0, 0), true), (2, (1, 5), true)]);
     s

@@ -4,14 +4,14 @@ use super::*;
 
 #[test]
 fn two_entries_of_one_index_and_term() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).appends(1, 1, "a").wakes(2).appends(2, 1, "b");
     s.is_guilty_of(&[LogMatching]);
 }
 
 #[test]
 fn the_same_entry_after_different_ones() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).appends(1, 1, "a").appends(1, 3, "c").wakes(2).appends(2, 2, "b").appends(2, 3, "c");
     s.is_guilty_of(&[LogMatching]);
 }

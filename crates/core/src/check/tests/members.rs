@@ -4,15 +4,15 @@ use super::*;
 use MembersPart::Voters;
 
 /// Node 2 has appended entry 1, which removes node 3.
-fn changed() -> Script {
-    let mut s = Script::of(3);
+fn changed() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     let nodes = (1..=2).map(NodeId).collect();
     s.wakes(2).appends(2, 1, "without 3");
     s.record(NodeId(2), Body::MembersWritten { part: Voters, index: Index(1), nodes, in_snapshot: false });
     s
 }
 
-fn report(s: &mut Script, index: u64, voters: u32) {
+fn report(s: &mut RecordBuilder, index: u64, voters: u32) {
     s.record(
         NodeId(2),
         Body::Membership { part: Voters, index: Index(index), nodes: (1..=voters).map(NodeId).collect() },
@@ -50,8 +50,8 @@ fn members_may_wait_for_their_entry_to_be_applied() {
 }
 
 /// Node 1 leads five voters, and appends one entry after the other that leaves this many of them.
-fn shrunk(sizes: &[u32]) -> Script {
-    let mut s = Script::of(5);
+fn shrunk(sizes: &[u32]) -> RecordBuilder {
+    let mut s = RecordBuilder::of(5);
     s.leads(1, 1);
     for (index, size) in (1..).map(Index).zip(sizes) {
         let nodes = (1..=*size).map(NodeId).collect();
@@ -74,7 +74,7 @@ fn a_leader_removes_one_voter_at_a_time() {
 fn a_node_that_has_never_been_a_voter_does_not_stand() {
     let is_accused = |candidate| {
         let two_of_three = Checkers::of(3, crate::replica::Members::of_voters([NodeId(1), NodeId(2)]));
-        Script::of(3).campaigns(candidate, 1).play(two_of_three).first_violation().is_some()
+        RecordBuilder::of(3).campaigns(candidate, 1).play(two_of_three).first_violation().is_some()
     };
     assert!(is_accused(3) && !is_accused(2));
 }

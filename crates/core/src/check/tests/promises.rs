@@ -5,12 +5,16 @@ use crate::time::Duration;
 use crate::trace::{Note, Observer};
 
 /// The violations in a script that ends with this note of a node.
-fn violations(s: &Script, note: Option<(u32, Topic)>) -> Vec<(&'static str, String)> {
+fn violations(s: &RecordBuilder, note: Option<(u32, Topic)>) -> Vec<(&'static str, String)> {
     violations_after(s, s.records().len(), note)
 }
 
 /// The same with the note after this many records.
-fn violations_after(s: &Script, count: usize, note: Option<(u32, Topic)>) -> Vec<(&'static str, String)> {
+fn violations_after(
+    s: &RecordBuilder,
+    count: usize,
+    note: Option<(u32, Topic)>,
+) -> Vec<(&'static str, String)> {
     let (mut checkers, (before, after)) = (Checkers::new(3), s.records().split_at(count));
     before.iter().for_each(|record| checkers.observe(record));
     if let Some(((node, topic), last)) = note.zip(before.last()) {
@@ -24,7 +28,7 @@ fn violations_after(s: &Script, count: usize, note: Option<(u32, Topic)>) -> Vec
     checkers.verdicts().into_iter().filter_map(violation).collect()
 }
 
-fn last_write(s: &Script) -> WriteId {
+fn last_write(s: &RecordBuilder) -> WriteId {
     let write = |record: &crate::trace::Record| match record.body {
         Body::Appended { write, .. } => Some(write),
         _ => None,
@@ -87,7 +91,7 @@ fn a_lease_has_to_end_before_a_later_leader_answers() {
 }
 
 /// The violations if n3 grants n1 a lease at 16 ms, and then this happens.
-fn after_lease(then: impl Fn(&mut Script)) -> Vec<(&'static str, String)> {
+fn after_lease(then: impl Fn(&mut RecordBuilder)) -> Vec<(&'static str, String)> {
     let mut s = settled();
     let count = s.records().len();
     then(&mut s);
@@ -110,7 +114,7 @@ fn a_transfer_frees_a_follower_from_a_lease() {
 
 #[test]
 fn a_leader_with_a_successor_has_no_lease() {
-    let campaigns_again = |s: &mut Script| {
+    let campaigns_again = |s: &mut RecordBuilder| {
         s.wakes(2).writes(2, 2, Some(2)).flushes(2).campaigns(2, 2).leads(2, 2);
         elect(s, 2, 3, 3);
     };

@@ -2,12 +2,12 @@
 
 use super::*;
 
-fn cut() -> Script {
+fn cut() -> RecordBuilder {
     cut_on_first(settled())
 }
 
 /// Entries a, b and c are committed on n1 and n2. n1 has a snapshot up to b and has cut its log there.
-fn cut_on_first(mut s: Script) -> Script {
+fn cut_on_first(mut s: RecordBuilder) -> RecordBuilder {
     for node in [1, 2] {
         s.wakes(node).stores(node, 1, "b c");
     }
@@ -106,7 +106,7 @@ fn an_unflushed_snapshot_that_had_reached_the_disk() {
 }
 
 /// No node holds a or b individually any longer.
-pub(super) fn cut_everywhere(settled: Script) -> Script {
+pub(super) fn cut_everywhere(settled: RecordBuilder) -> RecordBuilder {
     let mut s = cut_on_first(settled);
     for node in [2, 3] {
         s.wakes(node).installs(node, 1, 2, 77).flushes(node).compacts(node, 2).flushes(node);

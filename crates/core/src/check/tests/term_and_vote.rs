@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn a_term_that_was_sent_and_forgotten() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).writes(1, 3, None).sends(1, 2, 3).crashes(1).restarts(1);
     let message = s.is_guilty_of(&[TermAndVote]);
     assert_eq!(message, "n1 restarted in term 0, but had sent messages in term 3");
@@ -12,7 +12,7 @@ fn a_term_that_was_sent_and_forgotten() {
 
 #[test]
 fn a_vote_that_was_sent_and_forgotten() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).writes(1, 3, None).flushes(1).writes(1, 3, Some(2)).grants(1, 2, 3);
     s.crashes(1).restarts(1);
     let message = s.is_guilty_of(&[TermAndVote]);
@@ -21,7 +21,7 @@ fn a_vote_that_was_sent_and_forgotten() {
 
 #[test]
 fn a_term_that_goes_back_without_a_restart() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).follows(1, 4, None).wakes(1).follows(1, 3, None);
     s.is_guilty_of(&[TermAndVote]);
 }
@@ -57,7 +57,7 @@ fn a_term_in_which_nothing_was_promised_may_be_forgotten() {
 
 #[test]
 fn a_vote_that_was_never_written_needs_no_restart() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.wakes(1).writes(1, 3, None).flushes(1).grants(1, 2, 3);
     assert_eq!(
         s.is_guilty_of(&[TermAndVote]),

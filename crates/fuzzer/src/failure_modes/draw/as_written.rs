@@ -2,14 +2,14 @@
 //!
 //! They take no turn among the seeds of the failure modes. Each has the seed that `squall run` would get.
 
+use super::cluster_under_test::{ClusterUnderTest, Test};
 use super::drawn_run::{DrawnRun, Stage};
-use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::cluster::goal::first_scheduled_fault;
 use squall_core::plan::{Fault, Plan};
 use squall_core::time::Time;
 
-impl Testbed {
+impl ClusterUnderTest {
     /// The run of the file with this seed. Like every run of a table, it must not lose data.
     pub(crate) fn draw_as_written(&self, seed: u64) -> DrawnRun {
         let mut plan = Plan { seed, ..self.scenario.clone() };

@@ -3,10 +3,10 @@
 //! Seeds go through all tests in rounds, and each round has one of the [`STAGES`]. Each run is simulated with
 //! its own seed, so that no two rows share their luck.
 
+use super::cluster_under_test::{ClusterUnderTest, Test};
 use super::expectations::expectations_of;
 use super::faults::{FaultDrawer, shuffled};
 use super::reader::prepare_for_reader;
-use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::automation::grace_period;
 use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::cluster::equal_nodes::equals_of;
@@ -47,7 +47,7 @@ pub struct DrawnRun {
     pub(super) fault_count: usize,
 }
 
-impl Testbed {
+impl ClusterUnderTest {
     /// The run of a seed. The lengths of its faults follow the timers: otherwise long timeouts would pass
     /// only because they outlast the faults.
     pub fn draw(&self, seed: u64) -> DrawnRun {
@@ -113,7 +113,7 @@ impl Testbed {
 
         let stream = Stream::new(seed, "failure modes", 0, 0);
         let mut drawer =
-            FaultDrawer { testbed: self, plan: &drawn.plan, schedule: drawn.schedule, stream, order };
+            FaultDrawer { under_test: self, plan: &drawn.plan, schedule: drawn.schedule, stream, order };
         let (modes, script) = drawer.script(targeted, drawn.stage, round);
         (drawn.modes, drawn.fault_count, drawn.plan.faults) = (modes, script.faults.len(), script.faults);
         drawn.plan.storms.extend(script.rules);

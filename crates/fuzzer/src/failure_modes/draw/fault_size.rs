@@ -1,7 +1,7 @@
 //! The size of a row's fault, in words.
 
+use super::cluster_under_test::ClusterUnderTest;
 use super::drawn_run::Stage;
-use super::testbed::Testbed;
 use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
 use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::modes::sizes::{POWER_CUT, REPETITIONS, length_of_overload};
@@ -10,7 +10,7 @@ use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_judges::report::format::count;
 
-impl Testbed {
+impl ClusterUnderTest {
     /// The size and the greatest length of a row's fault in words; none without a fault.
     pub(crate) fn size_of(&self, row: RowId) -> Option<String> {
         let mode = match row {

@@ -1,9 +1,9 @@
 //! Draws the times and the targets of a run's faults.
 
+use super::cluster_under_test::{ClusterUnderTest, Test};
 use super::drawn_run::{STAGES, Stage};
 use super::procedures::Operator;
-use super::script::{Script, compaction, hits_leader, numbered, on, part_of};
-use super::testbed::{Test, Testbed};
+use super::script::{DrawnFaults, compaction, hits_leader, numbered, on, part_of};
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::modes::list::LEADER_CRASH;
 use crate::failure_modes::modes::mode::Extent::{Disk, Minority, Node, NodeOfMany};
@@ -19,7 +19,7 @@ use squall_core::time::{Duration, Time};
 const HEAD_START_OF_READER: Duration = Duration::from_millis(200);
 
 pub(crate) struct FaultDrawer<'a> {
-    pub(crate) testbed: &'a Testbed,
+    pub(crate) under_test: &'a ClusterUnderTest,
     pub(crate) plan: &'a Plan,
     pub(crate) schedule: Schedule,
     pub(crate) stream: Stream,
@@ -28,12 +28,17 @@ pub(crate) struct FaultDrawer<'a> {
 }
 
 impl<'a> FaultDrawer<'a> {
-    pub(super) fn script(&mut self, test: Test, stage: Stage, round: u64) -> (Vec<&'static Mode>, Script) {
+    pub(super) fn script(
+        &mut self,
+        test: Test,
+        stage: Stage,
+        round: u64,
+    ) -> (Vec<&'static Mode>, DrawnFaults) {
         // Any point of the heartbeat is as likely as another.
         let start = self.schedule.start + self.up_to(self.schedule.heartbeat);
 
         match test {
-            Test::NoFault | Test::AsWritten => (Vec::new(), Script::default()),
+            Test::NoFault | Test::AsWritten => (Vec::new(), DrawnFaults::default()),
             Test::AfterElection => self.after_election(start),
             Test::Pair => self.pair(start),
             Test::Single(mode, nodes) => {
@@ -143,7 +148,7 @@ impl<'a> FaultDrawer<'a> {
         (0..).zip(self.order).map(fault).collect()
     }
 
-    fn after_election(&mut self, start: Time) -> (Vec<&'static Mode>, Script) {
+    fn after_election(&mut self, start: Time) -> (Vec<&'static Mode>, DrawnFaults) {
         let mode = self.mode(|mode| matches!(mode.extent, Node | Disk | NodeOfMany | Minority));
 
         // The old leader is back before the second fault begins, so the quorum remains.
@@ -156,14 +161,14 @@ impl<'a> FaultDrawer<'a> {
         )
     }
 
-    fn pair(&mut self, start: Time) -> (Vec<&'static Mode>, Script) {
+    fn pair(&mut self, start: Time) -> (Vec<&'static Mode>, DrawnFaults) {
         let schedule = self.schedule;
         let first = self.mode(|mode| matches!(mode.extent, Node | Disk));
         let second =
             self.mode(|mode| matches!(mode.extent, Node | Disk | NodeOfMany) && mode.name != first.name);
 
         let turn = start + self.up_to(part_of(schedule.long(), 2));
-        let first_end = if self.testbed.layout.tolerated_failures >= 2 { schedule.healed } else { turn };
+        let first_end = if self.under_test.layout.tolerated_failures >= 2 { schedule.healed } else { turn };
         let second_start = turn + self.up_to(schedule.timeout);
         let faults = vec![
             first.fault(&self.aim(), start..first_end),
@@ -172,13 +177,13 @@ impl<'a> FaultDrawer<'a> {
         (vec![first, second], faults.into())
     }
 
-    /// One of the testbed's modes that has a single fault and meets a condition.
+    /// One of the cluster's modes that has a single fault and meets a condition.
     fn mode(&mut self, is_fit: impl Fn(&Mode) -> bool) -> &'static Mode {
         let fit = |test: &Test| match *test {
             Test::Single(mode, _) if mode.pattern == Pattern::Once && is_fit(mode) => Some(mode),
             _ => None,
         };
-        let modes: Vec<&Mode> = self.testbed.tests.iter().filter_map(fit).collect();
+        let modes: Vec<&Mode> = self.under_test.tests.iter().filter_map(fit).collect();
         modes[self.index(modes.len())]
     }
 
@@ -190,14 +195,14 @@ impl<'a> FaultDrawer<'a> {
             member: follower,
             order: self.order,
             nodes: NodeSet::EMPTY,
-            sites: &self.testbed.layout.sites,
+            sites: &self.under_test.layout.sites,
             timeout: self.schedule.timeout,
             cost_per_frame: self.schedule.cost_per_frame,
         }
     }
 
     fn awkward_event(&mut self) -> Trigger {
-        let plan = &self.testbed.plan;
+        let plan = &self.under_test.plan;
 
         // Without writes there may be no commit, so the fault would never begin.
         let writers = plan.clients.as_ref().filter(|clients| clients.mix.put > 0 || clients.mix.cas > 0);

@@ -4,7 +4,7 @@
 //! repeated until it is done: it is a storm that a node's state sets off. So a refusal only delays the work,
 //! and work that is not done by the end of the schedule is a weakness of the cluster.
 
-use super::script::{Script, compaction, fault, hits_leader, numbered, on, part_of};
+use super::script::{DrawnFaults, compaction, fault, hits_leader, numbered, on, part_of};
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::modes::mode::{Aim, Mode, Procedure};
 use squall_core::ids::{NodeId, NodeSet};
@@ -87,17 +87,17 @@ pub(super) struct Operator<'a> {
 }
 
 impl Operator<'_> {
-    pub(super) fn script(&self, procedure: Procedure) -> Script {
+    pub(super) fn script(&self, procedure: Procedure) -> DrawnFaults {
         let Schedule { timeout, healed, end, judged, .. } = self.schedule;
         match procedure {
             Procedure::Replace { is_down } => self.replace(is_down),
-            Procedure::Rebuild if rejoins(self.aim.plan) => Script {
+            Procedure::Rebuild if rejoins(self.aim.plan) => DrawnFaults {
                 faults: vec![self.mode.fault(self.aim, self.start..healed)],
                 rules: Vec::new(),
                 outcome: Vec::from([Serving, Voter].map(|it| reaches(self.old(), it, judged, (healed, end)))),
             },
             Procedure::Rebuild => self.rebuild_with_new_id(),
-            Procedure::HandOver => Script {
+            Procedure::HandOver => DrawnFaults {
                 faults: vec![self.mode.fault(self.aim, self.start..self.start + timeout)],
                 rules: Vec::new(),
                 outcome: vec![Expectation::NoFailedTransfer { within: timeout }],
@@ -107,7 +107,7 @@ impl Operator<'_> {
     }
 
     /// The new member comes first, and the old one goes once the new one votes and serves.
-    fn replace(&self, is_down: bool) -> Script {
+    fn replace(&self, is_down: bool) -> DrawnFaults {
         let (plan, old, new) = (self.aim.plan, self.old(), self.aim.newcomer());
         let begin = if is_down { self.start + detection(plan, &self.schedule) } else { self.start };
         let addition = self.aim.addition();
@@ -153,7 +153,7 @@ impl Operator<'_> {
     }
 
     /// The member has forgotten its votes, so it is removed, and joins as a learner with another id.
-    fn rebuild_with_new_id(&self) -> Script {
+    fn rebuild_with_new_id(&self) -> DrawnFaults {
         let (old, new) = (self.old(), self.aim.newcomer());
         let begin = self.start + detection(self.aim.plan, &self.schedule);
         // A cluster's own learners may take up all places for one.
@@ -176,7 +176,7 @@ impl Operator<'_> {
 
     /// The mode's own step, and a new member that is added from `begin` on, and has to take the old one's
     /// place. Unless that step `is_request`, it takes the old one away for good.
-    fn with_newcomer(&self, begin: Time, is_request: bool) -> Script {
+    fn with_newcomer(&self, begin: Time, is_request: bool) -> DrawnFaults {
         let boot = begin + lateness(&self.schedule);
         let (plan, new) = (self.aim.plan, self.aim.newcomer());
         let mut first = self.mode.fault(self.aim, self.start..boot);
@@ -197,10 +197,10 @@ impl Operator<'_> {
         let span = (boot, self.schedule.end);
         let states = [(new, Serving), (new, Voter), (self.old(), NoMember)];
         let outcome = Vec::from(states.map(|(node, state)| reaches(node, state, self.pause(), span)));
-        Script { faults, rules: Vec::new(), outcome }
+        DrawnFaults { faults, rules: Vec::new(), outcome }
     }
 
-    fn restart_in_turn(&self) -> Script {
+    fn restart_in_turn(&self) -> DrawnFaults {
         let (plan, Schedule { timeout, judged, end, .. }) = (self.aim.plan, self.schedule);
         let all_serve = all_in(Serving, plan.cluster.members().voters.iter(), timeout);
         let (absence, lead) = (absence(&self.schedule), part_of(judged, 2));
@@ -232,7 +232,11 @@ impl Operator<'_> {
             at_most: None,
             during: Span::Between(self.start, end),
         };
-        Script { faults: stops.chain(compactions).collect(), rules: Vec::new(), outcome: vec![last_is_back] }
+        DrawnFaults {
+            faults: stops.chain(compactions).collect(),
+            rules: Vec::new(),
+            outcome: vec![last_is_back],
+        }
     }
 
     /// A step that is taken at each `event` after `begin`, or `only` at those of one node in some state.

@@ -1,13 +1,13 @@
 //! Gives two clusters the same load. Clients that ask less often notice a recovery later, and those that ask
 //! more often wait longer, so another load would otherwise look like a worse cluster.
 
-use super::testbed::Testbed;
+use super::cluster_under_test::ClusterUnderTest;
 use squall_core::plan::{Arrival, Clients};
 use squall_core::time::Duration;
 use std::iter::zip;
 use std::mem::discriminant;
 
-impl Testbed {
+impl ClusterUnderTest {
     /// Whether its clients ask in the same way as those of the `other` one, but less often or with fewer of
     /// them.
     pub fn has_lighter_load_than(&self, other: &Self) -> bool {

@@ -15,7 +15,7 @@ impl Mode {
 
 /// What a run does to its cluster.
 #[derive(Default)]
-pub(super) struct Script {
+pub(super) struct DrawnFaults {
     /// The first is that of the first mode.
     pub(super) faults: Vec<Fault>,
     /// The steps that an operator repeats until they are done.
@@ -24,7 +24,7 @@ pub(super) struct Script {
     pub(super) outcome: Vec<Expectation>,
 }
 
-impl From<Vec<Fault>> for Script {
+impl From<Vec<Fault>> for DrawnFaults {
     fn from(faults: Vec<Fault>) -> Self {
         Self { faults, ..Self::default() }
     }

@@ -1,7 +1,7 @@
 //! Draws a run with only a part of a heavy load, since the time of a run is in its operations.
 
+use super::cluster_under_test::{ClusterUnderTest, Test};
 use super::drawn_run::DrawnRun;
-use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::automation::reacts_to_load;
 use crate::failure_modes::cluster::capacity::{has_headroom, operations_per_second};
 use crate::failure_modes::modes::mode::Extent;
@@ -34,13 +34,13 @@ impl RunRequest {
         Self { is_as_written: true, ..Self::full(seed) }
     }
 
-    /// The row that it is for in the table of a testbed.
-    pub fn row(self, testbed: &Testbed) -> RowId {
-        if self.is_as_written { RowId::AsWritten } else { testbed.row_of(self.seed) }
+    /// The row that it is for in the table of a cluster.
+    pub fn row(self, under_test: &ClusterUnderTest) -> RowId {
+        if self.is_as_written { RowId::AsWritten } else { under_test.row_of(self.seed) }
     }
 }
 
-impl Testbed {
+impl ClusterUnderTest {
     /// The number by which thin runs divide the rate of operations; none if it gets no such runs.
     pub fn thinning(&self) -> Option<u64> {
         // Clients that wait for their answers would change their nature with longer pauses.

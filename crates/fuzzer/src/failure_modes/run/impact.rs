@@ -1,9 +1,9 @@
 //! What the faults of one run did to its clients. Without clients, the time without a leader takes their
 //! place.
 
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::draw::drawn_run::DrawnRun;
 use crate::failure_modes::draw::procedures::TURNS;
-use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::modes::mode::{Pattern, Procedure};
 use crate::failure_modes::modes::sizes::SLOW_WRITE;
 use serde::{Deserialize, Serialize};
@@ -84,7 +84,7 @@ pub(crate) struct Finished<'a> {
 
 impl Finished<'_> {
     /// The impact of all that happened from `start` on.
-    pub(crate) fn impact(&self, testbed: &Testbed, start: Time) -> Impact {
+    pub(crate) fn impact(&self, under_test: &ClusterUnderTest, start: Time) -> Impact {
         let groups = self.groups(Window { from: start, to: self.end() });
         let worst = groups.iter().max_by_key(|group| group.longest_outage).expect("there is a group");
         let lost_ns = self.lost_since(start);
@@ -97,8 +97,8 @@ impl Finished<'_> {
         let slowest = self.account.latency_since(start, 99).map_or(0, Duration::nanos);
         let longest_wait = self.of_goal(start).longest_outage.max(leaderless).max(slowest);
         let budget =
-            testbed.goal.error_budget(self.drawn.schedule).map(|budget| (lost_ns, budget.per_run_ns));
-        let allowances = testbed.goal.limits().map(|limit| (longest_wait, limit.nanos())).chain(budget);
+            under_test.goal.error_budget(self.drawn.schedule).map(|budget| (lost_ns, budget.per_run_ns));
+        let allowances = under_test.goal.limits().map(|limit| (longest_wait, limit.nanos())).chain(budget);
         let used_ppb = allowances
             .map(|(used, allowed)| parts(used as f64 / allowed as f64).min(WHOLE))
             .max()
@@ -110,8 +110,8 @@ impl Finished<'_> {
             row.rules_out_service() || self.drawn.slows_all() && longest_wait < SLOW_WRITE.nanos() / 2;
 
         // Most runs spare clients that are tied to some nodes, so a few without harm prove little.
-        let is_hit = has_election || testbed.has_tied_clients();
-        let margin = if !testbed.can_matter(row) {
+        let is_hit = has_election || under_test.has_tied_clients();
+        let margin = if !under_test.can_matter(row) {
             Margin::Untouched
         } else if used_ppb > WHOLE / 2 && !is_exempt {
             Margin::Narrow

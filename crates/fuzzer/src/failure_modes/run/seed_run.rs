@@ -7,8 +7,8 @@ use super::impact::Finished;
 use super::observation::{Observation, RunResult};
 use super::stale_reads::StaleReads;
 use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::draw::drawn_run::{DrawnRun, STAGES, Stage};
-use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::draw::thin_load::RunRequest;
 use crate::failure_modes::modes::row_id::RowId;
 use crate::run::repeat;
@@ -30,13 +30,14 @@ pub struct SeedRun {
 
 impl SeedRun {
     /// Runs a seed with the full load.
-    pub fn full(testbed: &Testbed, seed: u64) -> Self {
-        Self::new(testbed, RunRequest::full(seed))
+    pub fn full(under_test: &ClusterUnderTest, seed: u64) -> Self {
+        Self::new(under_test, RunRequest::full(seed))
     }
 
-    pub(crate) fn new(testbed: &Testbed, request: RunRequest) -> Self {
-        let (RunRequest { seed, is_thin, is_as_written }, drawn) = (request, testbed.draw_requested(request));
-        let (assessment, mut observation) = observe(testbed, &drawn);
+    pub(crate) fn new(under_test: &ClusterUnderTest, request: RunRequest) -> Self {
+        let (RunRequest { seed, is_thin, is_as_written }, drawn) =
+            (request, under_test.draw_requested(request));
+        let (assessment, mut observation) = observe(under_test, &drawn);
         observation.is_thin = is_thin;
 
         if is_as_written {
@@ -45,13 +46,13 @@ impl SeedRun {
 
         // Only the same run without its faults shows whether these are to blame.
         if !is_thin && observation.failed() && observation.row != RowId::NoFault {
-            let calm = testbed.draw_calm(&drawn);
+            let calm = under_test.draw_calm(&drawn);
             let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + assessment.simulated);
             let (rerun, _) = calm.run_until_decided(earliest);
             observation.rerun = Some(RunResult::new(&calm, &rerun));
         }
 
-        let is_first_stage = (seed / testbed.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
+        let is_first_stage = (seed / under_test.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
         if let Some(impact) = observation.impact.as_mut().filter(|_| is_first_stage && !is_thin) {
             impact.sequential_rate = drawn.sequential_rate();
         }
@@ -59,7 +60,7 @@ impl SeedRun {
     }
 }
 
-fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Assessment, Observation) {
+fn observe(under_test: &ClusterUnderTest, drawn: &DrawnRun) -> (Assessment, Observation) {
     let (mut assessment, run) = drawn.run_until_decided(drawn.earliest_end());
     let end = Time::ZERO + assessment.simulated;
     if repeat::is_repeated(drawn.plan.seed, drawn.plan.seed) {
@@ -77,11 +78,11 @@ fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Assessment, Observation) {
     });
     let finished =
         Finished { drawn, assessment: &assessment, account: metrics.account(end), time_to_catch_up };
-    let observation = observation(testbed, &finished);
+    let observation = observation(under_test, &finished);
     (assessment, observation)
 }
 
-fn observation(testbed: &Testbed, run: &Finished<'_>) -> Observation {
+fn observation(under_test: &ClusterUnderTest, run: &Finished<'_>) -> Observation {
     let Finished { drawn, assessment, .. } = *run;
     let begun = drawn.modes.iter().enumerate().filter(|(index, _)| run.start_of(*index).is_some());
     let modes: Vec<RowId> = begun.map(|(_, mode)| RowId::Single(mode)).collect();
@@ -107,12 +108,12 @@ fn observation(testbed: &Testbed, run: &Finished<'_>) -> Observation {
     let is_short = drawn.stage == Stage::Short || lasted.saturating_mul(2) < drawn.schedule.long();
     let shows_cold_start = result.missed.iter().any(Demand::is_of_cold_start);
     let start = if shows_cold_start { Time::ZERO } else { drawn.schedule.start };
-    let impact = run.impact(testbed, start);
+    let impact = run.impact(under_test, start);
     Observation {
         row: drawn.test.row(),
         modes,
         automation: automation_that_acted(&drawn.plan, assessment),
-        site: testbed.place_of(drawn.test),
+        site: under_test.place_of(drawn.test),
         of_all_clients: RunFigures::new(run, &result, &impact, start, is_short),
         result,
         rerun: None,

@@ -5,7 +5,7 @@
 
 use super::fill::{Table, Workers};
 use super::thinning::PAIRED_RUNS;
-use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::draw::thin_load::RunRequest;
 use crate::failure_modes::modes::row_id::RowId;
 use std::ops::Range;
@@ -15,15 +15,15 @@ impl Table {
     /// have stopped.
     pub fn run_seeds(
         &mut self,
-        testbed: &Testbed,
+        under_test: &ClusterUnderTest,
         seeds: Range<u64>,
         workers: &mut dyn Workers,
     ) -> Option<()> {
         let count = seeds.end.saturating_sub(seeds.start);
-        if testbed.only.is_empty() {
-            self.run_as_written(testbed, seeds.start, count, workers)?;
+        if under_test.only.is_empty() {
+            self.run_as_written(under_test, seeds.start, count, workers)?;
             return self.run_numbered(
-                testbed,
+                under_test,
                 count,
                 &|number| RunRequest::full(seeds.start + number),
                 workers,
@@ -31,32 +31,32 @@ impl Table {
         }
 
         // A single seed names a run, as in a command that repeats one.
-        let turns = Turns::new(testbed);
-        let names_run = count == 1 && testbed.is_asked(testbed.row_of(seeds.start));
+        let turns = Turns::new(under_test);
+        let names_run = count == 1 && under_test.is_asked(under_test.row_of(seeds.start));
         let nth =
             |number| if names_run { RunRequest::full(seeds.start) } else { turns.run(seeds.start + number) };
 
         // All rows are measured against a few runs without a fault.
-        let per_round = testbed.seeds_per_round();
+        let per_round = under_test.seeds_per_round();
         let rounds = count.div_ceil(turns.count()).min(PAIRED_RUNS as u64);
         let first_round = nth(0).seed / per_round;
         let calm = (first_round..first_round + rounds).filter_map(|round| round.checked_mul(per_round));
         let mut further =
-            Vec::from_iter(calm.filter(|_| !testbed.is_asked(RowId::NoFault)).map(RunRequest::full));
+            Vec::from_iter(calm.filter(|_| !under_test.is_asked(RowId::NoFault)).map(RunRequest::full));
 
-        let own = RunRequest::as_written(testbed.scenario.seed);
+        let own = RunRequest::as_written(under_test.scenario.seed);
         let has_own_seed = !names_run && seeds.contains(&own.seed) && turns.run(own.seed) == own;
-        further.extend((testbed.is_asked(RowId::AsWritten) && !has_own_seed).then_some(own));
+        further.extend((under_test.is_asked(RowId::AsWritten) && !has_own_seed).then_some(own));
 
-        self.run(testbed, &further, workers)?;
-        self.run_numbered(testbed, count, &nth, workers)
+        self.run(under_test, &further, workers)?;
+        self.run_numbered(under_test, count, &nth, workers)
     }
 
     /// Runs the file as it is written for a table of `count` seeds from the `first` on: with its own seed,
     /// and with at most one for each round. A single seed only repeats a run, and gets none.
     pub fn run_as_written(
         &mut self,
-        testbed: &Testbed,
+        under_test: &ClusterUnderTest,
         first: u64,
         count: u64,
         workers: &mut dyn Workers,
@@ -64,8 +64,8 @@ impl Table {
         if count <= 1 {
             return Some(());
         }
-        let rounds = count / testbed.seeds_per_round();
-        self.fill(testbed, &|table| table.next_runs_as_written(testbed, first, rounds), workers)
+        let rounds = count / under_test.seeds_per_round();
+        self.fill(under_test, &|table| table.next_runs_as_written(under_test, first, rounds), workers)
     }
 }
 
@@ -76,10 +76,13 @@ struct Turns {
 }
 
 impl Turns {
-    fn new(testbed: &Testbed) -> Self {
-        let per_round = testbed.seeds_per_round();
-        let drawn = (0..per_round).filter(|seed| testbed.is_asked(testbed.row_of(*seed))).map(Some);
-        Self { tests: drawn.chain(testbed.is_asked(RowId::AsWritten).then_some(None)).collect(), per_round }
+    fn new(under_test: &ClusterUnderTest) -> Self {
+        let per_round = under_test.seeds_per_round();
+        let drawn = (0..per_round).filter(|seed| under_test.is_asked(under_test.row_of(*seed))).map(Some);
+        Self {
+            tests: drawn.chain(under_test.is_asked(RowId::AsWritten).then_some(None)).collect(),
+            per_round,
+        }
     }
 
     const fn count(&self) -> u64 {

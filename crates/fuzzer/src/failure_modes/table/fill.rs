@@ -1,13 +1,13 @@
 //! The runs of a table, and the one loop that makes them.
 
-use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::draw::thin_load::RunRequest;
 use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::run::observation::Observation;
 use crate::failure_modes::run::seed_run::SeedRun;
 use squall_core::trace::Digest;
 
-/// The runs that were made for one testbed.
+/// The runs that were made for one cluster.
 #[derive(Clone, Default)]
 pub struct Table {
     /// Each seed and what its drawn run showed, in the order in which they were asked for.
@@ -33,30 +33,35 @@ impl Table {
     /// these are its [next runs](Self::next_runs). `None` if the workers have stopped.
     pub fn fill(
         &mut self,
-        testbed: &Testbed,
+        under_test: &ClusterUnderTest,
         next: &dyn Fn(&Self) -> Vec<RunRequest>,
         workers: &mut dyn Workers,
     ) -> Option<()> {
         while let batch @ [_, ..] = &next(self)[..] {
-            self.run(testbed, batch, workers)?;
+            self.run(under_test, batch, workers)?;
         }
         Some(())
     }
 
     /// Makes one batch of runs, likewise.
-    pub fn run(&mut self, testbed: &Testbed, batch: &[RunRequest], workers: &mut dyn Workers) -> Option<()> {
-        self.run_numbered(testbed, batch.len() as u64, &|number| batch[number as usize], workers)
+    pub fn run(
+        &mut self,
+        under_test: &ClusterUnderTest,
+        batch: &[RunRequest],
+        workers: &mut dyn Workers,
+    ) -> Option<()> {
+        self.run_numbered(under_test, batch.len() as u64, &|number| batch[number as usize], workers)
     }
 
     /// Makes the runs that `nth` gives for the numbers below `count`, likewise.
     pub fn run_numbered(
         &mut self,
-        testbed: &Testbed,
+        under_test: &ClusterUnderTest,
         count: u64,
         nth: &(dyn Fn(u64) -> RunRequest + Sync),
         workers: &mut dyn Workers,
     ) -> Option<()> {
-        workers.work(count, &|number| SeedRun::new(testbed, nth(number)), self)
+        workers.work(count, &|number| SeedRun::new(under_test, nth(number)), self)
     }
 
     /// Adds a run that was just made.

@@ -6,15 +6,15 @@
 
 use super::fill::Table;
 use super::standing::Excuses;
-use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::run::all_clients::Recovery;
 use crate::failure_modes::run::late_recovery::recovers_late;
 use squall_judges::report::RunVerdict;
 
 impl Table {
     /// Marks the runs that recover with more time. No verdict changes. It ends early once it `is_stopped`.
-    pub fn follow_up(&mut self, testbed: &Testbed, is_stopped: &dyn Fn() -> bool) {
-        let rows = self.rows(testbed, &Excuses::default());
+    pub fn follow_up(&mut self, under_test: &ClusterUnderTest, is_stopped: &dyn Fn() -> bool) {
+        let rows = self.rows(under_test, &Excuses::default());
         for row in rows.iter().filter(|row| row.verdict() == RunVerdict::Expectation && !row.is_as_written())
         {
             for seed in &row.seeds {
@@ -25,7 +25,7 @@ impl Table {
                     .expect("rows come from runs");
                 let recovery = &mut run.of_all_clients.recovery;
                 if *recovery == Recovery::Never {
-                    if is_stopped() || !recovers_late(testbed, *seed) {
+                    if is_stopped() || !recovers_late(under_test, *seed) {
                         break;
                     }
                     *recovery = Recovery::WhenFaultEnded;

@@ -8,8 +8,8 @@ use super::row::FailuresByRow;
 use super::row_impact::sorted;
 use super::standing::{Excuses, Failures};
 use super::thinning::{Loads, PAIRED_RUNS};
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::draw::drawn_run::STAGES;
-use crate::failure_modes::draw::testbed::Testbed;
 use crate::failure_modes::draw::thin_load::RunRequest;
 use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::run::impact::{Margin, WHOLE};
@@ -44,21 +44,21 @@ const REACH: u64 = 36;
 
 /// Whether a table from the `first` seed on has a use for this one. All rows are measured against runs
 /// without a fault, so it makes a few of these even if their row is not asked for.
-fn has_use_for(testbed: &Testbed, seed: u64, first: u64) -> bool {
-    let row = testbed.row_of(seed);
-    testbed.is_asked(row)
-        || row == RowId::NoFault && (seed - first) / testbed.seeds_per_round() < PAIRED_RUNS as u64
+fn has_use_for(under_test: &ClusterUnderTest, seed: u64, first: u64) -> bool {
+    let row = under_test.row_of(seed);
+    under_test.is_asked(row)
+        || row == RowId::NoFault && (seed - first) / under_test.seeds_per_round() < PAIRED_RUNS as u64
 }
 
-/// About as many runs with the full load as take the time of a testbed's default table.
-pub fn usual_runs(testbed: &Testbed) -> u64 {
+/// About as many runs with the full load as take the time of the default table of a cluster.
+pub fn usual_runs(under_test: &ClusterUnderTest) -> u64 {
     let (all, paired) = (2 * FEWEST_RUNS as u64, PAIRED_RUNS as u64);
-    let asked = testbed.tests.iter().filter(|test| testbed.is_asked(test.row()));
+    let asked = under_test.tests.iter().filter(|test| under_test.is_asked(test.row()));
     asked
         .map(|test| {
-            testbed
+            under_test
                 .thinning()
-                .filter(|_| testbed.may_thin(*test))
+                .filter(|_| under_test.may_thin(*test))
                 .map_or(all, |divisor| paired + all / divisor)
         })
         .sum()
@@ -66,50 +66,59 @@ pub fn usual_runs(testbed: &Testbed) -> u64 {
 
 impl Table {
     /// What a default table from the seed `first` on needs next; nothing once it is complete.
-    pub fn next_runs(&self, testbed: &Testbed, first: u64) -> Vec<RunRequest> {
+    pub fn next_runs(&self, under_test: &ClusterUnderTest, first: u64) -> Vec<RunRequest> {
         let runs = &self.runs;
-        let round = testbed.seeds_per_round();
+        let round = under_test.seeds_per_round();
         let (failures, excuses) = (FailuresByRow::new(runs), Excuses::default());
 
         let mut requests = Vec::new();
         for first_of_test in first..first + round {
-            let test = testbed.tests[(first_of_test % round) as usize];
+            let test = under_test.tests[(first_of_test % round) as usize];
             let own = runs.iter().filter(|(seed, _)| seed % round == first_of_test % round);
             let loads =
                 Loads::new(own.clone().map(|(_, run)| run).filter(|run| failures.admit(run, &excuses)));
-            if !is_in_doubt(&[&loads.full, loads.further_passes()].concat(), testbed) {
+            if !is_in_doubt(&[&loads.full, loads.further_passes()].concat(), under_test) {
                 continue;
             }
 
             // Each load goes through the seeds from the first on, so the first thin runs pair with the full.
-            let is_thin = testbed.is_asked(test.row()) && testbed.may_thin(test) && loads.allow_thinning();
+            let is_thin =
+                under_test.is_asked(test.row()) && under_test.may_thin(test) && loads.allow_thinning();
             let last = own.filter(|(_, run)| run.is_thin == is_thin).map(|(seed, _)| seed).max();
             let next = last.map_or(first_of_test, |seed| seed + round);
 
             // A pair is not worth a run if its pass would not count.
             let is_telling = |seed: &u64| {
-                let modes = || Vec::from_iter(testbed.draw(*seed).modes.into_iter().map(RowId::Single));
+                let modes = || Vec::from_iter(under_test.draw(*seed).modes.into_iter().map(RowId::Single));
                 test.row() != RowId::TwoFaults
                     || failures.admit_pair(&modes(), &Failures::default(), &excuses)
             };
 
             let seeds = (next..first + round * MOST_ROUNDS).step_by(round as usize);
-            let useful = seeds.take_while(|seed| has_use_for(testbed, *seed, first)).filter(is_telling);
+            let useful = seeds.take_while(|seed| has_use_for(under_test, *seed, first)).filter(is_telling);
             requests.extend(useful.take(BATCH).map(|seed| RunRequest { is_thin, ..RunRequest::full(seed) }));
         }
         requests.sort_unstable();
-        [self.next_runs_as_written(testbed, first, u64::MAX), requests].concat()
+        [self.next_runs_as_written(under_test, first, u64::MAX), requests].concat()
     }
 
     /// What the file as it is written needs next: its own seed, and then at most `most` from the `first` on.
-    pub(crate) fn next_runs_as_written(&self, testbed: &Testbed, first: u64, most: u64) -> Vec<RunRequest> {
+    pub(crate) fn next_runs_as_written(
+        &self,
+        under_test: &ClusterUnderTest,
+        first: u64,
+        most: u64,
+    ) -> Vec<RunRequest> {
         let runs = Vec::from_iter(self.as_written.iter().map(|(_, run)| run));
         let cost = runs.iter().map(|run| run.cost).fold(0, u64::saturating_add);
-        if !testbed.is_asked(RowId::AsWritten) || cost > EVENTS_AS_WRITTEN || !is_in_doubt(&runs, testbed) {
+        if !under_test.is_asked(RowId::AsWritten)
+            || cost > EVENTS_AS_WRITTEN
+            || !is_in_doubt(&runs, under_test)
+        {
             return Vec::new();
         }
 
-        let own = testbed.scenario.seed;
+        let own = under_test.scenario.seed;
         let others = (first..first.saturating_add(most)).filter(|seed| *seed != own);
         let seeds = once(own).chain(others).skip(runs.len());
 
@@ -119,7 +128,7 @@ impl Table {
 }
 
 /// Whether further runs of a test may change its verdict.
-fn is_in_doubt(runs: &[&Observation], testbed: &Testbed) -> bool {
+fn is_in_doubt(runs: &[&Observation], under_test: &ClusterUnderTest) -> bool {
     let Some(first) = runs.first() else { return true };
 
     // An overload takes the most events, and decides nothing if its capacity is only assumed.
@@ -144,7 +153,7 @@ fn is_in_doubt(runs: &[&Observation], testbed: &Testbed) -> bool {
         return count < FEWEST_RUNS;
     }
 
-    let fewest = if is_of_pairs || !fails_gradually(testbed) { RUNS_WITHOUT_WARNING } else { FEWEST_RUNS };
+    let fewest = if is_of_pairs || !fails_gradually(under_test) { RUNS_WITHOUT_WARNING } else { FEWEST_RUNS };
     let used = sorted(impacts.iter().map(|impact| impact.used_ppb));
     let (worst, low) = (used[used.len() - 1], percentile(&used, 250).unwrap_or(0));
     count < fewest || count < MOST_RUNS && worst + (worst - low) * REACH / count as u64 >= WHOLE
@@ -152,8 +161,10 @@ fn is_in_doubt(runs: &[&Observation], testbed: &Testbed) -> bool {
 
 /// Whether runs come near a limit before any fails. That does not hold for bugs and overloads, nor for
 /// clients that are tied to some nodes, which most runs spare.
-fn fails_gradually(testbed: &Testbed) -> bool {
-    testbed.may_get_fewer_operations() && testbed.goal.limits_outages() && !testbed.has_tied_clients()
+fn fails_gradually(under_test: &ClusterUnderTest) -> bool {
+    under_test.may_get_fewer_operations()
+        && under_test.goal.limits_outages()
+        && !under_test.has_tied_clients()
 }
 
 #[cfg(test)]
@@ -168,11 +179,14 @@ mod tests {
     const GOAL: &str = r#"clients: (count: 2), expect: [Downtime(at_most: "1s")]"#;
 
     /// A cluster with these fields, whose own seed is 2. Its table has only the row of this name.
-    fn testbed(row: &str, fields: &str) -> Testbed {
+    fn under_test(row: &str, fields: &str) -> ClusterUnderTest {
         let text =
             format!(r#"(format: 1, name: "x", seed: 2, duration: "5s", cluster: (voters: 3), {fields})"#);
         let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-        Testbed { only: vec![RowId::named(row).expect("a row")], ..Testbed::new(&plan, &text, None) }
+        ClusterUnderTest {
+            only: vec![RowId::named(row).expect("a row")],
+            ..ClusterUnderTest::new(&plan, &text, None)
+        }
     }
 
     /// A run that passed, and used this percentage of a limit.
@@ -228,18 +242,18 @@ mod tests {
 
     /// The seeds that a table from seed 0 on gives to a row, if the nth run of each row has this outcome.
     fn seeds_of(row: &str, fields: &str, outcome: impl Fn(usize) -> Observation) -> Vec<u64> {
-        let (testbed, mut table) = (testbed(row, fields), Table::default());
+        let (under_test, mut table) = (under_test(row, fields), Table::default());
         let seeds = |table: &Table, row| {
             Vec::from_iter(table.all_runs().filter(|(_, run)| run.row == row).map(|(seed, _)| *seed))
         };
 
-        while let requests @ [_, ..] = &table.next_runs(&testbed, 0)[..] {
+        while let requests @ [_, ..] = &table.next_runs(&under_test, 0)[..] {
             for request in requests {
-                let row = request.row(&testbed);
+                let row = request.row(&under_test);
                 table.keep(request.seed, Observation { row, ..outcome(seeds(&table, row).len()) });
             }
         }
-        seeds(&table, testbed.only[0])
+        seeds(&table, under_test.only[0])
     }
 
     fn runs(outcome: impl Fn(usize) -> Observation) -> usize {
@@ -280,9 +294,9 @@ mod tests {
 
     #[test]
     fn a_row_gets_its_seed_of_each_round() {
-        let testbed = testbed("leader-crash", GOAL);
-        let first = testbed.tests_of(testbed.only[0])[0];
-        let expected = Vec::from_iter((0..12).map(|round| first + round * testbed.seeds_per_round()));
+        let under_test = under_test("leader-crash", GOAL);
+        let first = under_test.tests_of(under_test.only[0])[0];
+        let expected = Vec::from_iter((0..12).map(|round| first + round * under_test.seeds_per_round()));
         assert_eq!(seeds_of("leader-crash", GOAL, |_| passed(Margin::Untouched, 0)), expected);
     }
 

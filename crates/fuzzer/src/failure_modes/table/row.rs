@@ -2,11 +2,11 @@
 
 use super::fill::Table;
 use super::row_figures::RowFigures;
-use super::row_impact::{Course, Normal, RowImpact};
-use super::standing::{Excuse, Excuses, Failures, Standing};
+use super::row_impact::{Normal, RowImpact, ServiceGrade};
+use super::standing::{Excuse, Excuses, Failures, RowStatus};
 use super::thinning::Loads;
 use crate::failure_modes::cluster::demand::Demand;
-use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::run::impact::Margin;
 use crate::failure_modes::run::measurement::{Measurement, values_by_figure};
@@ -29,7 +29,7 @@ pub struct Row {
     pub thin_runs: u64,
     pub failed: u64,
     pub failures: Failures,
-    pub standing: Standing,
+    pub standing: RowStatus,
     /// The reason for the verdict of the worst run.
     pub reason: Option<String>,
     pub stale_reads: Option<StaleReads>,
@@ -62,7 +62,7 @@ struct Context<'a> {
     excuses: &'a Excuses,
     calm: Failures,
     normal: Normal,
-    testbed: &'a Testbed,
+    under_test: &'a ClusterUnderTest,
 }
 
 impl FailuresByRow {
@@ -89,22 +89,22 @@ impl FailuresByRow {
 
 impl Table {
     /// The rows of its runs, the worst first.
-    pub fn rows(&self, testbed: &Testbed, excuses: &Excuses) -> Vec<Row> {
+    pub fn rows(&self, under_test: &ClusterUnderTest, excuses: &Excuses) -> Vec<Row> {
         let runs = &self.runs;
         let failures = FailuresByRow::new(runs);
         let context = Context {
             excuses,
             calm: failures
                 .get(RowId::NoFault)
-                .filter(|_| testbed.is_asked(RowId::NoFault))
+                .filter(|_| under_test.is_asked(RowId::NoFault))
                 .cloned()
                 .unwrap_or_default(),
             normal: Normal::new(runs),
-            testbed,
+            under_test,
         };
 
         let mut rows = Vec::new();
-        for id in RowId::all().filter(|id| testbed.is_asked(*id)) {
+        for id in RowId::all().filter(|id| under_test.is_asked(*id)) {
             let own = self.all_runs().filter(|(_, run)| run.row == id && failures.admit(run, excuses));
             rows.extend(Row::new(id, own.collect(), &context));
         }
@@ -119,12 +119,12 @@ impl Table {
 impl Row {
     /// None without runs.
     fn new(id: RowId, mut runs: Vec<&(u64, Observation)>, context: &Context<'_>) -> Option<Self> {
-        let testbed = context.testbed;
+        let under_test = context.under_test;
         let thin_passes = |test: u64| {
-            let own = runs.iter().filter(|(seed, _)| seed % testbed.seeds_per_round() == test);
+            let own = runs.iter().filter(|(seed, _)| seed % under_test.seeds_per_round() == test);
             Loads::new(own.map(|(_, run)| run)).further_passes().len() as u64
         };
-        let thin_runs: u64 = testbed.tests_of(id).into_iter().map(thin_passes).sum();
+        let thin_runs: u64 = under_test.tests_of(id).into_iter().map(thin_passes).sum();
         runs.retain(|(_, run)| !run.is_thin);
 
         let has_long = runs.iter().any(|(_, run)| !run.is_short);
@@ -132,7 +132,7 @@ impl Row {
             runs.iter().map(|(_, run)| run).filter(|run| !run.is_short || !has_long).collect();
 
         // The worst run is the one to replay, so it should fail by what the row tests.
-        let is_own_seed = |seed: u64| id == RowId::AsWritten && seed == testbed.scenario.seed;
+        let is_own_seed = |seed: u64| id == RowId::AsWritten && seed == under_test.scenario.seed;
         runs.sort_by_key(|(seed, run)| {
             let is_to_the_point = !run.result.fails_by_cold_start() && !run.fails_without_fault();
             let harm = run.impact.as_ref().map(|impact| (impact.outage_ns, impact.lost_ns));
@@ -161,7 +161,9 @@ impl Row {
         let mut failures = Failures::of_runs(all.iter().copied());
         if let Some(anyway) = context.normal.longest_outage_ns.filter(|_| id.is_judged_during_fault()) {
             let added = of_all_clients.typical_outage_ns.saturating_sub(anyway);
-            failures.blame_faults_for(added, |demand| testbed.goal.allowed_outage(demand, testbed.schedule));
+            failures.blame_faults_for(added, |demand| {
+                under_test.goal.allowed_outage(demand, under_test.schedule)
+            });
         }
 
         // `squall run` makes only this run, so no other can give the file a pass.
@@ -171,12 +173,12 @@ impl Row {
 
         let standing = context.excuses.standing(id, &failures, &context.calm);
         let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
-        let budget = testbed.goal.error_budget(testbed.schedule);
+        let budget = under_test.goal.error_budget(under_test.schedule);
         let impact = RowImpact::new(&all, &long, &context.normal, budget);
         let observed = Duration::from_nanos(worst.impact.as_ref().map_or(0, |run| run.observed_ns));
         Some(Self {
             id,
-            size: testbed.size_of(id).filter(|_| worst.has_fixed_sizes()),
+            size: under_test.size_of(id).filter(|_| worst.has_fixed_sizes()),
             stale_reads: all.iter().filter_map(|run| run.stale_reads.clone()).max(),
             runs: all.len() as u64 + thin_runs,
             thin_runs,
@@ -187,7 +189,7 @@ impl Row {
             impact: impact.unwrap_or_else(|| of_all_clients.estimated_impact()),
             of_all_clients,
             measurements: values_by_figure(&long),
-            may_still_fail: (standing == Standing::Passes)
+            may_still_fail: (standing == RowStatus::Passes)
                 .then(|| Interval::of_rate(0, passes + thin_runs, Z_95).high),
             fails_own_seed: own_run.is_some_and(Observation::failed),
             near_limit: all.iter().flat_map(|run| &run.impact).any(|run| run.margin == Margin::Narrow),
@@ -195,7 +197,7 @@ impl Row {
             sites,
             file: None,
             seeds: runs.iter().map(|(seed, _)| *seed).collect(),
-            end_of_worst_run: testbed.schedule.start + observed,
+            end_of_worst_run: under_test.schedule.start + observed,
         })
     }
 
@@ -206,15 +208,15 @@ impl Row {
 
     /// Whether a run failed, with or without an excuse.
     pub const fn is_weak(&self) -> bool {
-        matches!(self.standing, Standing::Fails | Standing::Excused(_))
+        matches!(self.standing, RowStatus::Fails | RowStatus::Excused(_))
     }
 
     pub fn fails_the_table(&self) -> bool {
-        self.standing == Standing::Fails
+        self.standing == RowStatus::Fails
     }
 
     pub fn is_accepted(&self) -> bool {
-        self.standing == Standing::Excused(Excuse::Accepted)
+        self.standing == RowStatus::Excused(Excuse::Accepted)
     }
 
     /// Whether it rests on an assumed capacity, and so decides nothing.
@@ -245,34 +247,35 @@ impl Row {
 
     /// Whether it meets the goal, although normal service does not return while its fault lasts.
     pub fn is_degraded(&self) -> bool {
-        self.standing == Standing::Passes
-            && self.impact.course >= Course::Degraded
+        self.standing == RowStatus::Passes
+            && self.impact.course >= ServiceGrade::Degraded
             && !self.id.rules_out_service()
             && !self.is_as_written()
     }
 
-    /// The plan of its worst run, for the `testbed` of its table or for a `variant` of that.
-    pub fn worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
+    /// The plan of its worst run, for the `under_test` of its table or for a `variant` of that.
+    pub fn worst_run(&self, under_test: &ClusterUnderTest, variant: &ClusterUnderTest) -> Plan {
         if self.is_as_written() {
             return variant.draw_as_written(self.seeds[0]).plan;
         }
-        testbed
-            .draw_for(variant, self.seeds[0], testbed.schedule.covering(variant.schedule))
+        under_test
+            .draw_for(variant, self.seeds[0], under_test.schedule.covering(variant.schedule))
             .whole_run(self.may_fail_late())
     }
 
     /// The same without a long calm rest. That has the same events, but a stricter goal of availability.
-    pub fn beginning_of_worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
+    pub fn beginning_of_worst_run(&self, under_test: &ClusterUnderTest, variant: &ClusterUnderTest) -> Plan {
         if self.is_as_written() {
-            return self.worst_run(testbed, variant);
+            return self.worst_run(under_test, variant);
         }
-        let schedule = testbed.schedule.covering(variant.schedule).without_rest_after(self.end_of_worst_run);
-        testbed.draw_for(variant, self.seeds[0], schedule).whole_run(self.may_fail_late())
+        let schedule =
+            under_test.schedule.covering(variant.schedule).without_rest_after(self.end_of_worst_run);
+        under_test.draw_for(variant, self.seeds[0], schedule).whole_run(self.may_fail_late())
     }
 
     /// Whether its servers make no write durable.
-    pub fn lacks_fsync(&self, testbed: &Testbed) -> bool {
-        self.worst_run(testbed, testbed).actions().any(|action| matches!(action, Action::LoseFlush(_)))
+    pub fn lacks_fsync(&self, under_test: &ClusterUnderTest) -> bool {
+        self.worst_run(under_test, under_test).actions().any(|action| matches!(action, Action::LoseFlush(_)))
     }
 
     /// Whether a run may have failed only in the time that members get to catch up.
@@ -295,6 +298,6 @@ impl Row {
 
     pub fn is_harmless(&self) -> bool {
         let RowImpact { course, served, .. } = self.impact;
-        self.standing == Standing::Passes && course == Course::Unaffected && served > 0.99
+        self.standing == RowStatus::Passes && course == ServiceGrade::Unaffected && served > 0.99
     }
 }

@@ -1,6 +1,6 @@
 //! What all clients together got in the runs of a row.
 
-use super::row_impact::{Course, RowImpact, sorted};
+use super::row_impact::{RowImpact, ServiceGrade, sorted};
 use crate::failure_modes::run::all_clients::{Recovery, RunFigures};
 use crate::failure_modes::run::measurement::KEPT_OUTAGES;
 use crate::failure_modes::run::observation::Observation;
@@ -43,10 +43,10 @@ impl RowFigures {
             worst_outage_ns: self.worst_outage_ns,
             served: self.served,
             course: match self.recovery {
-                Recovery::Unaffected => Course::Unaffected,
-                Recovery::ByItself => Course::ByItself,
-                Recovery::WhenFaultEnded => Course::Down,
-                Recovery::Never => Course::Never,
+                Recovery::Unaffected => ServiceGrade::Unaffected,
+                Recovery::ByItself => ServiceGrade::ByItself,
+                Recovery::WhenFaultEnded => ServiceGrade::Down,
+                Recovery::Never => ServiceGrade::Never,
             },
             cost_ns: self.typical_downtime_ns,
             outages_ns: self.outages_ns.clone(),

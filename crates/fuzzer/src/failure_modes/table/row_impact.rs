@@ -24,7 +24,7 @@ const USUAL_PERCENTILE: u64 = 900;
 /// How the worst group of clients got through a fault, from best to worst.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Course {
+pub enum ServiceGrade {
     /// There was no outage.
     #[default]
     Unaffected,
@@ -49,7 +49,7 @@ pub struct RowImpact {
     /// The mean availability and the mean wait while the fault lasted.
     pub served: f64,
     pub mean_wait_ns: Option<u64>,
-    pub course: Course,
+    pub course: ServiceGrade,
     pub repeats_elections: bool,
     /// The mean time of service that one such failure takes from the clients of the goal.
     pub cost_ns: u64,
@@ -84,7 +84,7 @@ pub(crate) struct Normal {
     pub(crate) longest_outage_ns: Option<u64>,
 }
 
-impl Course {
+impl ServiceGrade {
     /// The answer to "does it recover?".
     pub const fn words(self) -> &'static str {
         match self {
@@ -123,7 +123,7 @@ impl Normal {
         }
     }
 
-    fn course_of(&self, run: &Observation) -> Option<Course> {
+    fn course_of(&self, run: &Observation) -> Option<ServiceGrade> {
         let Impact { at_last, repeats_elections, outage_ns, is_lasting, .. } = *run.impact.as_ref()?;
         let is_degraded = repeats_elections
             || at_last.served_ppb + NOTABLE_LOSS_PPB < self.lowest_served_ppb
@@ -131,17 +131,17 @@ impl Normal {
 
         // No cluster has to get over a short fault while that lasts.
         Some(if run.of_all_clients.recovery == Recovery::Never {
-            Course::Never
+            ServiceGrade::Never
         } else if run.result.missed.contains(&Demand::Recovery) {
-            Course::Down
+            ServiceGrade::Down
         } else if !run.is_short && (at_last.served_ppb as f64) < self.lowest_served_ppb as f64 * DOWN {
-            if is_lasting { Course::Never } else { Course::Down }
+            if is_lasting { ServiceGrade::Never } else { ServiceGrade::Down }
         } else if !run.is_short && is_degraded {
-            Course::Degraded
+            ServiceGrade::Degraded
         } else if outage_ns > 0 {
-            Course::ByItself
+            ServiceGrade::ByItself
         } else {
-            Course::Unaffected
+            ServiceGrade::Unaffected
         })
     }
 }
@@ -163,16 +163,16 @@ impl RowImpact {
         let counted_course = |run: &&Observation| {
             normal
                 .course_of(run)
-                .map(|course| if run.failed() { course } else { course.min(Course::ByItself) })
+                .map(|course| if run.failed() { course } else { course.min(ServiceGrade::ByItself) })
         };
-        let course = all.iter().filter_map(counted_course).fold(usual_course, Course::max);
+        let course = all.iter().filter_map(counted_course).fold(usual_course, ServiceGrade::max);
 
         let lost_anyway = mean_of(&impacts, |run| Some(run.observed_ns))? * normal.lost;
         let cost_ns = (mean_of(&impacts, |run| Some(run.lost_ns))? - lost_anyway).max(0.0) as u64;
         let sequential_rates = mean_of(&impacts, |run| run.sequential_rate).zip(normal.sequential_rate);
 
         // Such a failure costs more the longer it lasts, and its length is only the choice of the test.
-        let is_lasting = matches!(course, Course::Degraded | Course::Down) && cost_ns > 0;
+        let is_lasting = matches!(course, ServiceGrade::Degraded | ServiceGrade::Down) && cost_ns > 0;
         let share_lost = mean_of(&impacts, |run| run.fault_ns).map(|fault| (cost_ns as f64 / fault).min(1.0));
         let lasting = budget.zip(share_lost).filter(|_| is_lasting);
 
@@ -192,7 +192,7 @@ impl RowImpact {
             worst_loss_ns: all.iter().flat_map(|run| &run.impact).map(|run| run.lost_ns).max()?,
             allowed_in_30_days: match course {
                 // Its cost has no end.
-                Course::Never => budget.map(|_| 0),
+                ServiceGrade::Never => budget.map(|_| 0),
                 _ => budget.and_then(|budget| budget.left_in_30_days(normal.lost).checked_div(cost_ns)),
             },
             allowed_in_30_days_ns: lasting.map(|(budget, share)| budget.time_in_30_days(normal.lost, share)),

@@ -1,10 +1,10 @@
 //! A row in words.
 
 use super::row::Row;
-use super::row_impact::Course;
-use super::standing::{Excuse, Failures, Standing};
+use super::row_impact::ServiceGrade;
+use super::standing::{Excuse, Failures, RowStatus};
 use crate::failure_modes::cluster::demand::Demand;
-use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::run::late_recovery::FOLLOW_UP;
 use squall_core::plan::{Action, Integrity};
 use squall_core::time::{Duration, Time};
@@ -15,10 +15,10 @@ impl Row {
     /// How many of its runs failed.
     pub fn result(&self) -> String {
         match self.standing {
-            Standing::Excused(Excuse::Accepted) => {
+            RowStatus::Excused(Excuse::Accepted) => {
                 format!("{} of {}\naccepted", count(self.failed), count(self.runs))
             }
-            Standing::Untested => "no verdict".into(),
+            RowStatus::Untested => "no verdict".into(),
             _ => format!("{} of {}", count(self.failed), count(self.runs)),
         }
     }
@@ -51,7 +51,8 @@ impl Row {
             )
         } else if self.failures.count(&Demand::Operation) > 0 {
             format!("The operation is not completed. The cluster misses the expectation {reason}")
-        } else if self.impact.course != Course::Never && missed.iter().any(|one| one.demand.is_of_recovery())
+        } else if self.impact.course != ServiceGrade::Never
+            && missed.iter().any(|one| one.demand.is_of_recovery())
         {
             format!("The cluster recovers, but up to {FOLLOW_UP} too late for the expectation {reason}")
         } else if self.failures.count(&Demand::Recovery) > 0 {
@@ -86,24 +87,24 @@ impl Row {
     }
 
     /// The same as [`Self::failure`], followed by the defence that the scenario lacks.
-    pub fn failure_with_advice(&self, testbed: &Testbed) -> String {
-        match self.missing_defence(testbed) {
+    pub fn failure_with_advice(&self, under_test: &ClusterUnderTest) -> String {
+        match self.missing_defence(under_test) {
             Some(advice) => format!("{}. {advice}", self.failure()),
             None => self.failure(),
         }
     }
 
     /// What the scenario lacks to be safe in this row, as advice; none if no setting explains its verdict.
-    pub fn missing_defence(&self, testbed: &Testbed) -> Option<&'static str> {
+    pub fn missing_defence(&self, under_test: &ClusterUnderTest) -> Option<&'static str> {
         if self.verdict() != RunVerdict::Safety || self.size.is_none() && !self.is_calm() {
             return None;
         }
 
-        let run = self.worst_run(testbed, testbed);
+        let run = self.worst_run(under_test, under_test);
         let corrupts = run.actions().any(|action| matches!(action, Action::Corrupt { .. }));
         if corrupts && run.cluster.integrity == Integrity::Unchecked {
             Some("Messages need a checksum: set `integrity: Crc32c`")
-        } else if self.lacks_fsync(testbed) {
+        } else if self.lacks_fsync(under_test) {
             Some("Writes need to be durable: turn fsync on, and remove the fault `LoseFlush`")
         } else {
             run.initial_members_differ().then_some("All nodes need to start with the same `voters`")

@@ -5,7 +5,7 @@
 
 use super::row::Row;
 use crate::failure_modes::cluster::demand::Demand;
-use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::cluster_under_test::ClusterUnderTest;
 use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::run::observation::Observation;
 use serde::{Deserialize, Serialize};
@@ -14,7 +14,7 @@ use squall_judges::report::RunVerdict;
 /// What a row means for the verdict of its table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum RowStatus {
     Passes,
     Fails,
     /// None of its runs had a verdict.
@@ -178,8 +178,8 @@ impl Excuses {
 
     /// Adds the weak layout of a `baseline`, which would fail a table even if these `rows` lack its row.
     #[must_use]
-    pub fn and_layout_of(mut self, baseline: Option<&Testbed>, rows: &[Row]) -> Self {
-        let weak = baseline.into_iter().flat_map(Testbed::weaknesses_of_layout).map(|(id, _)| id);
+    pub fn and_layout_of(mut self, baseline: Option<&ClusterUnderTest>, rows: &[Row]) -> Self {
+        let weak = baseline.into_iter().flat_map(ClusterUnderTest::weaknesses_of_layout).map(|(id, _)| id);
         self.accepted.extend(weak.filter(|id| rows.iter().all(|row| row.id != *id)));
         self
     }
@@ -204,12 +204,12 @@ impl Excuses {
     }
 
     /// The standing of a row, given the failures of the `calm` runs, which were drawn without a fault.
-    pub(crate) fn standing(&self, row: RowId, failures: &Failures, calm: &Failures) -> Standing {
+    pub(crate) fn standing(&self, row: RowId, failures: &Failures, calm: &Failures) -> RowStatus {
         match failures.verdict {
-            RunVerdict::Pass => return Standing::Passes,
-            RunVerdict::Vacuous | RunVerdict::Undecided => return Standing::Untested,
+            RunVerdict::Pass => return RowStatus::Passes,
+            RunVerdict::Vacuous | RunVerdict::Undecided => return RowStatus::Untested,
             RunVerdict::Expectation => {}
-            _ => return Standing::Fails,
+            _ => return RowStatus::Fails,
         }
 
         let excuse = |Missed { demand, runs, also_without_fault }: &Missed| {
@@ -227,7 +227,7 @@ impl Excuses {
         };
 
         // `None` is the least, so one demand without an excuse decides.
-        failures.missed.iter().map(excuse).min().flatten().map_or(Standing::Fails, Standing::Excused)
+        failures.missed.iter().map(excuse).min().flatten().map_or(RowStatus::Fails, RowStatus::Excused)
     }
 
     /// Whether a run with two faults shows more than its modes do `alone`. A mode may have no runs of its
@@ -290,7 +290,7 @@ mod tests {
             let calm = missing(&Vec::from_iter(calm_fails.then(goal)), 0);
             let mut failures =
                 Failures { is_assumed: assumed, ..missing(&[goal()], 1 + u64::from(reruns_fail)) };
-            let fails = |failures: &Failures| excuses.standing(crash, failures, &calm) == Standing::Fails;
+            let fails = |failures: &Failures| excuses.standing(crash, failures, &calm) == RowStatus::Fails;
 
             let is_calms = reruns_fail && calm_fails && !calm_accepted && !calm_known;
             assert_eq!(fails(&failures), !(accepted || known || assumed || is_calms), "{bits:b}");
@@ -316,9 +316,9 @@ mod tests {
         let excuses = Excuses { accepted: Vec::new(), known: vec![(RowId::NoFault, missing(&cold, 0))] };
         let standing = |row, failures| excuses.standing(row, &failures, &missing(&cold, 0));
 
-        assert_eq!(standing(RowId::NoFault, missing(&cold, 0)), Standing::Excused(Excuse::Accepted));
-        assert_eq!(standing(RowId::NoFault, missing(&[goal()], 0)), Standing::Fails);
-        assert_eq!(standing(row("link-cut"), missing(&[goal()], 2)), Standing::Fails);
+        assert_eq!(standing(RowId::NoFault, missing(&cold, 0)), RowStatus::Excused(Excuse::Accepted));
+        assert_eq!(standing(RowId::NoFault, missing(&[goal()], 0)), RowStatus::Fails);
+        assert_eq!(standing(row("link-cut"), missing(&[goal()], 2)), RowStatus::Fails);
     }
 
     #[test]

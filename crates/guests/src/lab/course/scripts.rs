@@ -2,7 +2,7 @@
 //!
 //! Tests that only count RPCs, bytes or indexes are left out, since `limits` holds those demands.
 
-use super::tester::{Ending, Network, Step, Symptom, Tester};
+use super::tester::{Ending, Network, Symptom, Tester, UnlessEnded};
 use squall::cli::lab::Part::{self, Elections, Log, Persistence, Snapshots};
 
 /// One of the course's tests.
@@ -13,10 +13,15 @@ pub(super) struct Test {
     pub(super) servers: u32,
     /// The first year in which the lab has it.
     pub(super) since: u16,
-    pub(super) script: fn(&mut Tester<'_>) -> Step,
+    pub(super) script: fn(&mut Tester<'_>) -> UnlessEnded,
 }
 
-const fn test(name: &'static str, part: Part, servers: u32, script: fn(&mut Tester<'_>) -> Step) -> Test {
+const fn test(
+    name: &'static str,
+    part: Part,
+    servers: u32,
+    script: fn(&mut Tester<'_>) -> UnlessEnded,
+) -> Test {
     Test { name, part, servers, since: 0, script }
 }
 
@@ -66,7 +71,7 @@ impl Away {
 }
 
 /// The leader leaves and returns. Then two of three leave, and return one by one.
-fn re_election(tester: &mut Tester<'_>) -> Step {
+fn re_election(tester: &mut Tester<'_>) -> UnlessEnded {
     let first = tester.leader()?;
     tester.cut_off(first);
     tester.leader()?;
@@ -89,7 +94,7 @@ fn re_election(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Up to three of seven leave, nine times over.
-fn many_elections(tester: &mut Tester<'_>) -> Step {
+fn many_elections(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.leader()?;
     for _ in 0..9 {
         for _ in 0..3 {
@@ -103,7 +108,7 @@ fn many_elections(tester: &mut Tester<'_>) -> Step {
 }
 
 /// A follower misses four commands.
-fn follower_away(tester: &mut Tester<'_>) -> Step {
+fn follower_away(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.agree_at_once(3)?;
     let leader = tester.leader()?;
     tester.cut_off(tester.after(leader, 1));
@@ -119,7 +124,7 @@ fn follower_away(tester: &mut Tester<'_>) -> Step {
 }
 
 /// A leader gets a command while it has only one of four followers.
-fn majority_away(tester: &mut Tester<'_>) -> Step {
+fn majority_away(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.agree_at_once(5)?;
     let leader = tester.leader()?;
     (1..=3).for_each(|places| tester.cut_off(tester.after(leader, places)));
@@ -137,7 +142,7 @@ fn majority_away(tester: &mut Tester<'_>) -> Step {
 }
 
 /// A leader with three entries of its own returns just when its successor leaves.
-fn deposed_leader_returns(tester: &mut Tester<'_>) -> Step {
+fn deposed_leader_returns(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.agree(3)?;
     let first = tester.leader()?;
     tester.cut_off(first);
@@ -153,7 +158,7 @@ fn deposed_leader_returns(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Two minorities in turn get 50 entries that have to be replaced.
-fn long_conflicts(tester: &mut Tester<'_>) -> Step {
+fn long_conflicts(tester: &mut Tester<'_>) -> UnlessEnded {
     const ENTRIES: u64 = 50;
 
     tester.agree(5)?;
@@ -179,7 +184,7 @@ fn long_conflicts(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Connects these servers, and cuts all others off.
-fn keep_only(tester: &mut Tester<'_>, servers: &[usize]) -> Step {
+fn keep_only(tester: &mut Tester<'_>, servers: &[usize]) -> UnlessEnded {
     for server in (0..tester.servers).filter(|server| !servers.contains(server)) {
         tester.cut_off(server);
     }
@@ -187,7 +192,7 @@ fn keep_only(tester: &mut Tester<'_>, servers: &[usize]) -> Step {
 }
 
 /// All restart, then the leader, then a leader and a follower that have each missed a command.
-fn each_role_restarts(tester: &mut Tester<'_>) -> Step {
+fn each_role_restarts(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.agree(3)?;
     (0..3).try_for_each(|server| tester.restart(server))?;
     tester.agree(3)?;
@@ -207,7 +212,7 @@ fn each_role_restarts(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Two servers that have missed a command restart, and are joined by one that has it.
-fn laggards_restart(tester: &mut Tester<'_>) -> Step {
+fn laggards_restart(tester: &mut Tester<'_>) -> UnlessEnded {
     for _ in 0..5 {
         tester.agree(5)?;
         let leader = tester.leader()?;
@@ -227,7 +232,7 @@ fn laggards_restart(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Both servers that have a command crash, and one of them returns to the third.
-fn only_holder_restarts(tester: &mut Tester<'_>) -> Step {
+fn only_holder_restarts(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.agree(3)?;
     let leader = tester.leader()?;
     let [holder, laggard] = [1, 2].map(|places| tester.after(leader, places));
@@ -243,7 +248,7 @@ fn only_holder_restarts(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Five commands at a time on a lossy network. Only one of the five is waited for.
-fn lossy_agreement(tester: &mut Tester<'_>) -> Step {
+fn lossy_agreement(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.set_network(Network::Lossy);
     for _ in 0..49 {
         for leader in tester.leaders()?.into_values() {
@@ -257,7 +262,7 @@ fn lossy_agreement(tester: &mut Tester<'_>) -> Step {
 
 /// A thousand quick rounds in which each leader gets a command, and is soon taken away. Where leaders are
 /// only cut off, the network is lossy, and from the 200th round on it reorders.
-fn leaders_keep_failing(tester: &mut Tester<'_>, away: Away) -> Step {
+fn leaders_keep_failing(tester: &mut Tester<'_>, away: Away) -> UnlessEnded {
     let is_unreliable = away == Away::CutOff;
     if is_unreliable {
         tester.set_network(Network::Lossy);
@@ -297,7 +302,7 @@ fn leaders_keep_failing(tester: &mut Tester<'_>, away: Away) -> Step {
 }
 
 /// Servers leave, crash and return at random on a lossy network, under the load of three clients.
-fn churn(tester: &mut Tester<'_>) -> Step {
+fn churn(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.set_network(Network::Lossy);
     for _ in 0..20 {
         let [cut, back, crashed] = [(); 3].map(|()| tester.any_server());
@@ -326,7 +331,7 @@ fn churn(tester: &mut Tester<'_>) -> Step {
 }
 
 /// Thirty bursts of about ten commands. For each a server may be away, and every third time it is the leader.
-fn snapshots(tester: &mut Tester<'_>, away: Option<Away>, network: Network) -> Step {
+fn snapshots(tester: &mut Tester<'_>, away: Option<Away>, network: Network) -> UnlessEnded {
     tester.set_network(network);
     tester.agree(3)?;
     let mut leader = tester.leader()?;
@@ -353,7 +358,7 @@ fn snapshots(tester: &mut Tester<'_>, away: Option<Away>, network: Network) -> S
 }
 
 /// All servers restart after about ten commands, five times over.
-fn all_restart(tester: &mut Tester<'_>) -> Step {
+fn all_restart(tester: &mut Tester<'_>) -> UnlessEnded {
     tester.agree(3)?;
     for _ in 0..5 {
         let commands = 6 + tester.draw(10);

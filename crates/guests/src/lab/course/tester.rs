@@ -76,7 +76,7 @@ pub(super) enum Ending {
 }
 
 /// The result of a step of a test, unless the test has ended in it.
-pub(super) type Step<T = ()> = Result<T, Ending>;
+pub(super) type UnlessEnded<T = ()> = Result<T, Ending>;
 
 /// How the network treats calls. The harness knows these by their numbers.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -250,11 +250,11 @@ impl Tester<'_> {
     }
 
     /// Lets this many milliseconds pass.
-    pub(super) fn sleep(&mut self, milliseconds: u64) -> Step {
+    pub(super) fn sleep(&mut self, milliseconds: u64) -> UnlessEnded {
         self.wait(Duration::from_millis(milliseconds))
     }
 
-    fn wait(&mut self, span: Duration) -> Step {
+    fn wait(&mut self, span: Duration) -> UnlessEnded {
         let goes_on = self.world.run_until(self.world.now() + span);
         match self.world.observer().symptom {
             Some(symptom) => Err(Ending::Failed(symptom)),
@@ -275,7 +275,7 @@ impl Tester<'_> {
     }
 
     /// Connects a server with those that are present, and starts it if it is down.
-    pub(super) fn bring_back(&mut self, server: usize) -> Step {
+    pub(super) fn bring_back(&mut self, server: usize) -> UnlessEnded {
         if self.is_away(server) {
             for other in self.present() {
                 self.world.heal(node(server), node(other));
@@ -292,7 +292,7 @@ impl Tester<'_> {
         Ok(())
     }
 
-    pub(super) fn bring_all_back(&mut self) -> Step {
+    pub(super) fn bring_all_back(&mut self) -> UnlessEnded {
         (0..self.servers).try_for_each(|server| self.bring_back(server))
     }
 
@@ -304,7 +304,7 @@ impl Tester<'_> {
     }
 
     /// Crashes a server, and brings it back at once.
-    pub(super) fn restart(&mut self, server: usize) -> Step {
+    pub(super) fn restart(&mut self, server: usize) -> UnlessEnded {
         self.crash(server);
         self.bring_back(server)
     }
@@ -322,7 +322,7 @@ impl Tester<'_> {
     }
 
     /// Gives an order and waits for its answer; `None` unless the server leads.
-    fn ask(&mut self, server: usize, order: Order, number: u64) -> Step<Option<u64>> {
+    fn ask(&mut self, server: usize, order: Order, number: u64) -> UnlessEnded<Option<u64>> {
         let earlier_answers = self.world.observer().answers;
         let deadline = self.world.now() + HANGS_AFTER;
         if !self.order(server, order, number) {
@@ -340,13 +340,13 @@ impl Tester<'_> {
     }
 
     /// Gives a server a new command, and returns its index if the server leads.
-    pub(super) fn start(&mut self, server: usize) -> Step<Option<u64>> {
+    pub(super) fn start(&mut self, server: usize) -> UnlessEnded<Option<u64>> {
         self.last_command += 1;
         self.ask(server, Order::Start, self.last_command)
     }
 
     /// Gives a server this many commands, one right after the other.
-    pub(super) fn start_many(&mut self, server: usize, count: u64) -> Step {
+    pub(super) fn start_many(&mut self, server: usize, count: u64) -> UnlessEnded {
         (0..count).try_for_each(|_| self.start(server).map(drop))
     }
 
@@ -356,7 +356,7 @@ impl Tester<'_> {
     }
 
     /// Those of the present servers that say they lead, by their terms.
-    pub(super) fn leaders(&mut self) -> Step<BTreeMap<u64, usize>> {
+    pub(super) fn leaders(&mut self) -> UnlessEnded<BTreeMap<u64, usize>> {
         let mut leaders = BTreeMap::new();
         for server in self.present() {
             if let Some(term) = self.ask(server, Order::GetState, 0)?
@@ -369,7 +369,7 @@ impl Tester<'_> {
     }
 
     /// Looks for a leader about twice a second, ten times at most, and returns that of the latest term.
-    pub(super) fn leader(&mut self) -> Step<usize> {
+    pub(super) fn leader(&mut self) -> UnlessEnded<usize> {
         for _ in 0..10 {
             let pause = 450 + self.draw(100);
             self.sleep(pause)?;
@@ -381,16 +381,16 @@ impl Tester<'_> {
     }
 
     /// Gets a command applied by this many servers. It is offered again after two seconds without success.
-    pub(super) fn agree(&mut self, servers: usize) -> Step {
+    pub(super) fn agree(&mut self, servers: usize) -> UnlessEnded {
         self.offer(servers, true)
     }
 
     /// The same, but the first server that takes the command has to get it through.
-    pub(super) fn agree_at_once(&mut self, servers: usize) -> Step {
+    pub(super) fn agree_at_once(&mut self, servers: usize) -> UnlessEnded {
         self.offer(servers, false)
     }
 
-    fn offer(&mut self, servers: usize, may_repeat: bool) -> Step {
+    fn offer(&mut self, servers: usize, may_repeat: bool) -> UnlessEnded {
         self.last_command += 1;
         let command = self.last_command;
         let deadline = self.world.now() + AGREEMENT_WITHIN;
@@ -420,7 +420,7 @@ impl Tester<'_> {
     }
 
     /// Whether this many servers apply a command at its index within two seconds.
-    fn comes_through(&mut self, command: u64, index: u64, servers: usize) -> Step<bool> {
+    fn comes_through(&mut self, command: u64, index: u64, servers: usize) -> UnlessEnded<bool> {
         for _ in 0..100 {
             if self.holders(index) >= servers && self.world.observer().commands.get(&index) == Some(&command)
             {

@@ -45,7 +45,7 @@ pub(crate) enum What {
 /// Finds happenings in records, and keeps the state needed for that.
 #[derive(Clone, Debug)]
 pub(crate) struct Happenings {
-    nodes: Vec<Standing>,
+    nodes: Vec<NodeHistory>,
     highest: Term,
     /// Entries that were accepted as requests, and are neither committed nor overtaken. A cluster that has
     /// lost its disks uses indexes again, so they may lie below `committed`. They are sorted, and nearly
@@ -57,7 +57,7 @@ pub(crate) struct Happenings {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Standing {
+struct NodeHistory {
     process: Process,
     /// The last term that it led.
     led: Option<Term>,
@@ -66,7 +66,7 @@ struct Standing {
 impl Happenings {
     /// The initial state for a cluster of this size. `logs_reads` is whether reads go through the log.
     pub(crate) fn new(voters: u32, logs_reads: bool) -> Self {
-        let standing = Standing { process: Process::new(Members::default()), led: None };
+        let standing = NodeHistory { process: Process::new(Members::default()), led: None };
         Self {
             nodes: vec![standing; voters as usize],
             highest: Term::ZERO,
@@ -251,12 +251,12 @@ impl Happenings {
         is_higher.then_some(What::Term(term))
     }
 
-    fn standing(&mut self, node: Address) -> Option<&mut Standing> {
+    fn standing(&mut self, node: Address) -> Option<&mut NodeHistory> {
         self.nodes.get_mut(node.as_node()?.slot())
     }
 }
 
-impl Standing {
+impl NodeHistory {
     /// Takes a record of its process. Returns the events for the end of the old role and the start of the new
     /// one. A node that goes down loses its role, but is not deposed.
     fn follow(&mut self, body: Body) -> [Option<Event>; 2] {

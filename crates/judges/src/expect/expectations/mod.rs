@@ -145,7 +145,7 @@ pub enum Excuse {
 enum Miss {
     Failed(String),
     /// An expectation with several steps has failed at this one.
-    FailedAt(settled::Step, String),
+    FailedAt(settled::RecoveryStage, String),
     Vacuous(String),
     Waived(String),
 }

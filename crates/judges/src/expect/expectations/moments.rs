@@ -13,14 +13,14 @@ use std::fmt;
 pub(super) struct Moments {
     settle: Option<Time>,
     /// The plan's scripted faults.
-    faults: Vec<Course>,
+    faults: Vec<FaultTimes>,
     /// Each beginning of a fault, also in a storm.
     beginnings: Vec<(Time, FaultSource)>,
 }
 
 /// The course of a fault.
 #[derive(Clone, Debug)]
-struct Course {
+struct FaultTimes {
     name: String,
     begun: Option<Time>,
     /// When it was over for good.
@@ -39,7 +39,7 @@ pub(super) struct Stretch {
 impl Moments {
     /// The moments of a plan, before its first record.
     pub(super) fn new(plan: &Plan) -> Self {
-        let course = |(place, fault): (usize, &squall_core::plan::Fault)| Course {
+        let course = |(place, fault): (usize, &squall_core::plan::Fault)| FaultTimes {
             name: fault.id.clone().unwrap_or_else(|| FaultSource::Fault(place as u32).to_string()),
             begun: None,
             over: None,
@@ -138,14 +138,14 @@ impl Moments {
             };
         };
         match self.faults.get(place as usize) {
-            Some(Course { name, skipped: true, .. }) => {
+            Some(FaultTimes { name, skipped: true, .. }) => {
                 format!("the fault {name} was skipped: what it waited for never came")
             }
-            Some(Course { name, begun: Some(begun), .. }) => {
+            Some(FaultTimes { name, begun: Some(begun), .. }) => {
                 let begun = rounded(*begun);
                 format!("the fault {name}, begun at {begun}, was not over before the end of the run")
             }
-            Some(Course { name, .. }) => format!("the fault {name} never began"),
+            Some(FaultTimes { name, .. }) => format!("the fault {name} never began"),
             None => format!("the plan has no {}", FaultSource::Fault(place)),
         }
     }

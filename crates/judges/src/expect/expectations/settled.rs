@@ -36,7 +36,7 @@ use std::collections::{BTreeMap, VecDeque};
 ///
 /// Its label is a key: the signatures of findings store it.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Step {
+pub(super) enum RecoveryStage {
     Leads,
     Agrees,
     Commits,
@@ -46,7 +46,7 @@ pub(super) enum Step {
     Answers,
 }
 
-impl Step {
+impl RecoveryStage {
     pub(super) const fn label(self) -> &'static str {
         match self {
             Self::Leads => "no leader",
@@ -70,7 +70,7 @@ pub(super) struct Settled {
     for_all: bool,
     /// The nodes with lasting faults.
     beset: NodeSet,
-    nodes: SortedMap<NodeId, Standing>,
+    nodes: SortedMap<NodeId, NodeRecovery>,
     /// The history of the highest commit index of any node, as far back as the bound.
     commits: VecDeque<(Time, Index)>,
     /// The commit index when the run settled, once it has.
@@ -84,7 +84,7 @@ pub(super) struct Settled {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Standing {
+struct NodeRecovery {
     /// Whether its disk is blank or beyond recovery.
     lost: bool,
     /// When it had applied all entries committed before the run settled.
@@ -105,7 +105,7 @@ impl Settled {
             core: NodeSet::EMPTY,
             for_all: false,
             beset: NodeSet::EMPTY,
-            nodes: (1..=plan.cluster.nodes()).map(|node| (NodeId(node), Standing::default())).collect(),
+            nodes: (1..=plan.cluster.nodes()).map(|node| (NodeId(node), NodeRecovery::default())).collect(),
             commits: VecDeque::new(),
             before: None,
             open: BTreeMap::new(),
@@ -262,7 +262,7 @@ impl Settled {
     }
 
     /// Takes the steps until one fails.
-    fn steps(&self, settle: Settle, run: &Run<'_>) -> Result<(), (Step, String)> {
+    fn steps(&self, settle: Settle, run: &Run<'_>) -> Result<(), (RecoveryStage, String)> {
         self.leads(settle, run)?;
         self.agrees(run.view, settle)?;
         if let Some(asked) = self.first_asked().filter(|asked| *asked + self.within <= run.end) {
@@ -270,21 +270,21 @@ impl Settled {
         }
         self.rests(settle)?;
         self.drains(run)?;
-        self.answers(settle, run).map_err(|why| (Step::Answers, why))
+        self.answers(settle, run).map_err(|why| (RecoveryStage::Answers, why))
     }
 
-    fn leads(&self, settle: Settle, run: &Run<'_>) -> Result<(), (Step, String)> {
+    fn leads(&self, settle: Settle, run: &Run<'_>) -> Result<(), (RecoveryStage, String)> {
         let (from, to) = (settle.from, settle.from + self.within);
         let mut led = since(run.reigns, from).iter().filter(|reign| reign.from <= to);
-        let why = || (Step::Leads, format!("nobody led from {from} to {to}"));
+        let why = || (RecoveryStage::Leads, format!("nobody led from {from} to {to}"));
         led.any(|reign| reign.leader.is_some()).then_some(()).ok_or_else(why)
     }
 
-    fn agrees(&self, view: &View, settle: Settle) -> Result<(), (Step, String)> {
+    fn agrees(&self, view: &View, settle: Settle) -> Result<(), (RecoveryStage, String)> {
         let to = settle.from + self.within;
         match self.core().find(|(_, node)| node.agreed.is_none_or(|at| at > to)) {
             Some((id, _)) => Err((
-                Step::Agrees,
+                RecoveryStage::Agrees,
                 format!(
                     "by {to} {id} had not applied entry {}, which was committed before {}; \
                      at the end it has {}",
@@ -297,11 +297,11 @@ impl Settled {
         }
     }
 
-    fn serves(&self, view: &View, asked: Time, settle: Settle) -> Result<(), (Step, String)> {
+    fn serves(&self, view: &View, asked: Time, settle: Settle) -> Result<(), (RecoveryStage, String)> {
         let (from, to) = (settle.loaded(), asked + self.within);
         let Some((index, _)) = self.new.filter(|(_, at)| *at <= to) else {
             return Err((
-                Step::Commits,
+                RecoveryStage::Commits,
                 format!(
                     "one reached the core at {}, and none that was accepted from {from} on was committed by {}",
                     rounded(asked),
@@ -311,7 +311,7 @@ impl Settled {
         };
         match self.core().find(|(_, node)| node.served.is_none_or(|at| at > to)) {
             Some((id, _)) => Err((
-                Step::Serves,
+                RecoveryStage::Serves,
                 format!(
                     "by {} {id} had not applied entry {index}; at the end it has {}",
                     rounded(to),
@@ -322,20 +322,23 @@ impl Settled {
         }
     }
 
-    fn rests(&self, settle: Settle) -> Result<(), (Step, String)> {
+    fn rests(&self, settle: Settle) -> Result<(), (RecoveryStage, String)> {
         let turned =
             self.core().filter_map(|(id, node)| node.turned.map(|(at, from, to)| (at, id, from, to)));
         let Some((at, id, from, to)) = turned.min() else { return Ok(()) };
         let calm = settle.loaded() + self.within;
-        Err((Step::Rests, format!("{id} went from term {from} to {to} at {}, after {calm}", rounded(at))))
+        Err((
+            RecoveryStage::Rests,
+            format!("{id} went from term {from} to {to} at {}, after {calm}", rounded(at)),
+        ))
     }
 
-    fn drains(&self, run: &Run<'_>) -> Result<(), (Step, String)> {
+    fn drains(&self, run: &Run<'_>) -> Result<(), (RecoveryStage, String)> {
         let waited = self.core().filter_map(|(id, node)| node.waited.map(|(at, waited)| (at, id, waited)));
         if let Some((at, id, waited)) = waited.min() {
             let (at, waited) = (rounded(at), rounded_alike(waited, |waited| waited <= self.within));
             return Err((
-                Step::Drains,
+                RecoveryStage::Drains,
                 format!("at {at} a message had waited in the inbox of {id} for {waited}"),
             ));
         }
@@ -344,7 +347,7 @@ impl Settled {
         let due = due.map_or(Index::ZERO, |(_, index)| *index);
         if let Some((id, _)) = self.core().find(|(id, _)| run.view.applied(*id) < due) {
             return Err((
-                Step::Drains,
+                RecoveryStage::Drains,
                 format!(
                     "entry {due} was committed by {lately}, and at the end {id} has applied {}",
                     run.view.applied(id)
@@ -357,7 +360,7 @@ impl Settled {
         };
         match self.open.iter().find(is_left) {
             Some(((index, _), at)) => Err((
-                Step::Drains,
+                RecoveryStage::Drains,
                 format!("entry {index}, accepted at {}, is not committed at the end", rounded(*at)),
             )),
             None => Ok(()),
@@ -384,7 +387,7 @@ impl Settled {
     }
 
     /// The nodes of the core that are not lost.
-    fn core(&self) -> impl Iterator<Item = (NodeId, &Standing)> {
+    fn core(&self) -> impl Iterator<Item = (NodeId, &NodeRecovery)> {
         let core = self.nodes.iter().filter(|(id, node)| self.core.contains(*id) && !node.lost);
         core.map(|(id, node)| (*id, node))
     }

@@ -7,7 +7,7 @@ mod verdicts;
 use super::{Excuse, Expected, Judgement};
 use crate::report::{Outcome, Report, RunVerdict};
 use Judgement::{Failed, Held, Vacuous};
-use squall_core::check::script::Script;
+use squall_core::check::record_builder::RecordBuilder;
 use squall_core::ids::{
     Address, CallId, ClientId, CommandId, Index, NodeId, OperationId, RequestId, Serial, SessionId, Term,
 };
@@ -43,23 +43,23 @@ fn expecting(expectations: &[Expectation]) -> Plan {
 }
 
 /// The report on a run that ended at 10 s.
-fn report(s: &Script, expectations: &[Expectation]) -> Report {
+fn report(s: &RecordBuilder, expectations: &[Expectation]) -> Report {
     let plan = expecting(expectations);
     let judges = s.play(crate::report::Judges::new(&plan));
     Report::new(&plan, &judges, &Outcome { end: at(10_000), ..Outcome::default() })
 }
 
-fn expected(s: &Script, expectation: Expectation) -> Expected {
+fn expected(s: &RecordBuilder, expectation: Expectation) -> Expected {
     report(s, &[expectation]).expectations.remove(0)
 }
 
 #[track_caller]
-fn is(s: &Script, expectation: Expectation, verdict: Judgement, why: &str) {
+fn is(s: &RecordBuilder, expectation: Expectation, verdict: Judgement, why: &str) {
     let expected = expected(s, expectation);
     assert_eq!((expected.verdict, expected.why.as_str()), (verdict, why), "{}", expected.text);
 }
 
-fn judged(s: &Script, expectation: Expectation) -> Judgement {
+fn judged(s: &RecordBuilder, expectation: Expectation) -> Judgement {
     expected(s, expectation).verdict
 }
 
@@ -74,8 +74,8 @@ fn between(from: u64, to: u64) -> Span {
 }
 
 /// n1 leads from 100 ms on and is down from 2 s on; n2 leads from 3 s on.
-fn two_reigns() -> Script {
-    let mut s = Script::of(3);
+fn two_reigns() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(90).wakes(1).campaigns(1, 1).ms(100).wakes(1).leads(1, 1);
     s.ms(2000).begins(SPLIT).crashes(1).ms(2900).wakes(2).campaigns(2, 2).ms(3000).wakes(2).leads(2, 2);
     s.ms(4000).ends(SPLIT, true).restarts(1);
@@ -126,7 +126,7 @@ fn no_leader_in_time_fails_and_one_that_is_lost_at_the_moment_is_none() {
     s.ms(4999).wakes(3).campaigns(3, 3).ms(5000).wakes(2).follows(2, 3, None).wakes(3).leads(3, 3);
     is(&s, within(0, Moment::Settle), Held, "n3 led term 3 at 5s, since 5s");
     // A leader that is elected and crashes at one instant does not count.
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(500).wakes(1).leads(1, 1).crashes(1).ms(700).wakes(2);
     is(&s, within(600, Moment::Start), Failed, "nobody led from 0s to the end of the run at 10s");
 }
@@ -137,7 +137,7 @@ fn a_moment_that_never_came_shows_nothing() {
     let never = Moment::Fault(1);
     is(&s, within(100, never), Vacuous, "the fault faults[1] never began");
     is(&s, within(100, Moment::At(at(10_001))), Vacuous, "the run ended before 10.001s");
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(100).begins(1).ms(200).skips(SPLIT);
     let skipped = "the fault split was skipped: what it waited for never came";
     is(&s, within(100, Moment::Fault(SPLIT)), Vacuous, skipped);
@@ -154,8 +154,8 @@ fn a_moment_that_never_came_shows_nothing() {
 }
 
 /// n1 leads and commits a no-op and a command at 1 s.
-fn one_command() -> Script {
-    let mut s = Script::of(3);
+fn one_command() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(100).wakes(1).appends(1, 1, "no-op").leads(1, 1);
     s.ms(900).invokes(1, 1).wakes(1).appends(1, 1, "a").accepts(1, 2, 1).flushes(1);
     s.ms(950).wakes(2).stores(2, 1, "no-op a");
@@ -186,7 +186,7 @@ fn progress_is_a_new_command_committed_in_the_span() {
     is(&s, during(11_000, 12_000), Vacuous, "the run ended before 11s");
     s.ms(3500).record(NodeId(1), Body::Proposed { bytes: 9, hash: 1 });
     assert_eq!(judged(&s, during(3500, 4000)), Failed);
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(500).invokes(1, 1).ms(700).wakes(1).appends(1, 1, "a").accepts(1, 1, 1).flushes(1).commits(1, 1);
     is(
         &s,
@@ -199,7 +199,7 @@ fn progress_is_a_new_command_committed_in_the_span() {
 }
 
 /// A client sends a request, which arrives.
-fn asks(s: &mut Script, client: u32, node: u32) {
+fn asks(s: &mut RecordBuilder, client: u32, node: u32) {
     let (from, to): (Address, Address) = (ClientId(client).into(), NodeId(node).into());
     let (kind, call, bytes, hash) = (CLIENT_REQUEST, CallId(1), 40, 7);
     let (term, grants_vote) = (Term::ZERO, false);
@@ -211,7 +211,7 @@ fn asks(s: &mut Script, client: u32, node: u32) {
 #[test]
 fn to_ask_once_more_is_to_ask() {
     let during = between(2000, 3000);
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(500).invokes(1, 1);
     asks(&mut s, 1, 1);
     is(&s, Expectation::NoProgress { during }, Vacuous, "no command was asked for from 2s to 3s");
@@ -230,14 +230,14 @@ fn to_ask_once_more_is_to_ask() {
 fn only_what_takes_an_entry_is_a_command() {
     let during = Span::Between(at(2000), at(3000));
     let expectations = [Expectation::Progress { during }, Expectation::NoProgress { during }];
-    let judged = |s: &Script, by| {
+    let judged = |s: &RecordBuilder, by| {
         let mut plan = expecting(&expectations);
         plan.cluster.raft.reads.by = by;
         let judges = s.play(crate::report::Judges::new(&plan));
         let report = Report::new(&plan, &judges, &Outcome { end: at(10_000), ..Outcome::default() });
         report.expectations.iter().map(|expected| expected.verdict).collect::<Vec<_>>()
     };
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(500).turns_to(1, 1, 3, false);
     asks(&mut s, 1, 1);
     s.ms(2000).turns_to(1, 2, 3, false);
@@ -253,7 +253,7 @@ fn only_what_takes_an_entry_is_a_command() {
 
 #[test]
 fn an_entry_of_a_leader_of_its_own_is_no_new_command() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(100).invokes(1, 1).wakes(1).appends(1, 1, "no-op").leads(1, 1).flushes(1);
     s.wakes(2).stores(2, 1, "no-op").ms(200).wakes(1).commits(1, 1);
     // Accepted in a term that lost its place in the log to another one.
@@ -283,7 +283,7 @@ fn no_progress_fails_with_the_first_command_committed() {
 #[test]
 fn the_span_of_a_fault_contains_the_instant_of_its_beginning_and_not_that_of_its_end() {
     let during = Expectation::LeaderChanges { at_least: Some(1), at_most: None, during: Span::Fault(SPLIT) };
-    let mut led = Script::of(3);
+    let mut led = RecordBuilder::of(3);
     led.ms(500).wakes(2).leads(2, 1);
     let mut early = led.clone();
     early.ms(1000).wakes(1).leads(1, 2).begins(SPLIT).ms(2000).ends(SPLIT, true);
@@ -307,7 +307,7 @@ fn returns(within: u64, after: Moment) -> Expectation {
 
 #[test]
 fn service_returns_when_all_that_begins_later_is_done() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(5900).invokes(2, 1).ms(6000).invokes(1, 2).ms(6600).done(2, 1).ms(6900).returns(
         1,
         2,
@@ -334,14 +334,14 @@ fn service_returns_when_all_that_begins_later_is_done() {
 fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_begun() {
     let half = Some(Rate::new(0.5).expect("a rate"));
     let available = Expectation::Availability { at_least: half, at_most: None, during: Span::Settle };
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(9801).invokes(1, 2);
     // It has waited for 199 ms, and another one took 200.
     is(&s, returns(100, Moment::Settle), Held, "the one operation that began after 5.1s succeeded");
     let why = "clients had service for 100 % of the time; 1 of 1 operation that began from 5s to the end \
                succeeded (100 %); refused: 0, without answer in time: 0";
     is(&s, available, Held, why);
-    let mut dead = Script::of(3);
+    let mut dead = RecordBuilder::of(3);
     dead.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(5800).invokes(2, 2).ms(9000).invokes(1, 3);
     let why = "service had to be back by 5.1s, but 2 of 3 operations that began later failed. Client c2 began the \
                first of these at 5.8s, and it had no answer when the run ended (record #6). The last that \
@@ -352,7 +352,7 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
                without answer in time: 0, still without any: 2";
     is(&dead, available, Failed, why);
     // A slow success excuses no backlog.
-    let mut backlog = Script::of(3);
+    let mut backlog = RecordBuilder::of(3);
     backlog.ms(5000).invokes(1, 1).ms(8000).done(1, 1).ms(8200).invokes(1, 2).ms(9500).invokes(1, 3);
     assert!(
         expected(&backlog, available)
@@ -360,17 +360,17 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
             .ends_with("still without any: 1; succeeded after the `deadline` of 1s: 1")
     );
     // If none was ever done, any noticeable wait counts.
-    let mut never = Script::of(3);
+    let mut never = RecordBuilder::of(3);
     never.ms(9849).invokes(1, 1);
     assert_eq!([judged(&never, available), judged(&never, returns(0, Moment::Settle))], [Failed; 2]);
-    let mut late = Script::of(3);
+    let mut late = RecordBuilder::of(3);
     late.ms(9850).invokes(1, 1);
     assert_eq!([judged(&late, available), judged(&late, returns(0, Moment::Settle))], [Vacuous; 2]);
 }
 
 /// One operation is done each second up to 4 s, and these later.
 fn goodput(later: &[u64], arrival: Arrival) -> Expected {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     for second in [1, 2, 3] {
         s.ms(1000 * second).invokes(1, second).ms(1000 * second + 10).done(1, second);
     }
@@ -406,7 +406,7 @@ fn goodput_is_held_against_what_was_asked_for() {
 /// Operations end in another order than they begin.
 #[test]
 fn the_first_operation_not_done_is_the_first_to_begin() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(6000).invokes(1, 1).ms(6100).invokes(2, 2).ms(6200).invokes(3, 3);
     s.ms(6300).returns(3, 3, Returned::Refused).ms(6400).done(2, 2).ms(6500).returns(1, 1, Returned::Refused);
     is(
@@ -420,7 +420,7 @@ fn the_first_operation_not_done_is_the_first_to_begin() {
 
 #[test]
 fn availability_is_the_share_done_of_what_began_in_the_span() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     for operation in 0..10_u64 {
         s.ms(5000 + operation).invokes(1, operation);
     }
@@ -493,8 +493,8 @@ fn terms_are_bounded() {
         "term 1 was reached by n1 at 90ms, record #5; the highest was term 2, reached by n2 at 2.9s, record #11",
     );
     is(&s, Expectation::TermAtMost(1), Failed, "the highest was term 2, reached by n2 at 2.9s, record #11");
-    is(&Script::of(3), Expectation::TermAtMost(1), Vacuous, "no node was in any term");
-    let mut recovered = Script::of(3);
+    is(&RecordBuilder::of(3), Expectation::TermAtMost(1), Vacuous, "no node was in any term");
+    let mut recovered = RecordBuilder::of(3);
     recovered.ms(100).crashes(1).finds(1, (9, None), 0).ms(200).restarts(1);
     assert_eq!(judged(&recovered, Expectation::TermAtMost(8)), Failed);
 }
@@ -543,7 +543,7 @@ fn expectations_are_written_as_in_a_scenario() {
         (Expectation::Violates(Property::DurableCommit), "Violates(DurableCommit)"),
     ];
     let all: Vec<Expectation> = texts.iter().map(|(expectation, _)| *expectation).collect();
-    let report = report(&Script::of(3), &all);
+    let report = report(&RecordBuilder::of(3), &all);
     for (expected, (expectation, text)) in report.expectations.iter().zip(texts) {
         assert_eq!((&expected.expectation, expected.text.as_str()), (&expectation, text));
     }

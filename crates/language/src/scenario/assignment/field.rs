@@ -9,7 +9,7 @@ use crate::scenario::described::Shape;
 use crate::scenario::edit::Key;
 use crate::scenario::everyday_words::Defence;
 use crate::scenario::parse::DEEPEST;
-use crate::scenario::path::{Step, parsed};
+use crate::scenario::path::{PathSegment, parsed};
 use crate::scenario::schema::Scenario;
 use crate::scenario::suggest::{meant, other_way};
 use crate::scenario::vocabulary::{Entry, Kind, Language, Section, homes};
@@ -64,17 +64,21 @@ impl Field {
                 "a field's path has at most {DEEPEST} parts\nhelp: write it like 'faults[0].do.rate'"
             ));
         }
-        let key = |step: &Step<'_>| match step {
-            Step::Field(name) => Key::Field((*name).into()),
-            Step::Item(place) | Step::Entry(_, place) => Key::Place(*place),
-            Step::Key => unreachable!("no written path has this step"),
+        let key = |step: &PathSegment<'_>| match step {
+            PathSegment::Field(name) => Key::Field((*name).into()),
+            PathSegment::Item(place) | PathSegment::Entry(_, place) => Key::Place(*place),
+            PathSegment::Key => unreachable!("no written path has this step"),
         };
 
         let before_item = Vec::from_iter(underscored.split('[').next().unwrap_or_default().split('.'));
         let Known { names, entry, variants } = ending_with(&before_item)?;
         let in_item = &steps[before_item.len()..];
         Ok(Self {
-            path: names.iter().map(|name| key(&Step::Field(name))).chain(in_item.iter().map(key)).collect(),
+            path: names
+                .iter()
+                .map(|name| key(&PathSegment::Field(name)))
+                .chain(in_item.iter().map(key))
+                .collect(),
             variants,
             is_text: entry.form == String::FORM,
             is_pair: entry.example.starts_with('(') && entry.inner().is_none(),

@@ -2,7 +2,7 @@
 //! places in the study from which its parts come.
 
 use crate::scenario::document::Document;
-use crate::scenario::path::{Step, display};
+use crate::scenario::path::{PathSegment, display};
 use crate::scenario::schema::Scenario;
 use std::ops::Range;
 
@@ -41,7 +41,7 @@ impl Patchwork {
     /// Why there is no such place, and what would help.
     pub(super) fn put(
         &mut self,
-        steps: &[Step<'_>],
+        steps: &[PathSegment<'_>],
         (value, at): (&str, usize),
         named: &Range<usize>,
     ) -> Result<(), (String, String)> {
@@ -51,7 +51,7 @@ impl Patchwork {
             return Ok(());
         }
         let (there, missing) = steps.split_at(document.written_steps(steps));
-        let item = |step: &Step<'_>| matches!(step, Step::Item(_));
+        let item = |step: &PathSegment<'_>| matches!(step, PathSegment::Item(_));
         if let Some(at) = missing.iter().position(item) {
             let list = display(&[there, &missing[..at]].concat());
             let help = format!("name an item that `{list}` has in the scenario; the first is [0]");
@@ -66,7 +66,7 @@ impl Patchwork {
         };
         let mut opening = if is_first { String::new() } else { ", ".to_string() };
         for (depth, step) in missing.iter().enumerate() {
-            if let Step::Field(name) = step {
+            if let PathSegment::Field(name) = step {
                 let bracket = if depth + 1 < missing.len() { "(" } else { "" };
                 opening += &format!("{name}: {bracket}");
             }
@@ -147,11 +147,11 @@ impl Patchwork {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use Step::{Field, Item};
+    use PathSegment::{Field, Item};
 
     const BASE: &str = "(a: 1, b: (c: [2, 3]), d: (), e: On(f: 4))";
 
-    fn put(steps: &[Step<'_>], value: &str) -> Result<Patchwork, String> {
+    fn put(steps: &[PathSegment<'_>], value: &str) -> Result<Patchwork, String> {
         let mut text = Patchwork::new(BASE, Origin::At(100));
         text.put(steps, (value, 500), &(7..9)).map_err(|(message, _)| message)?;
         Ok(text)

@@ -4,7 +4,7 @@
 //! reacted to it at `gap.noticed`, it ended at `gap.until`, and lines before `gap.floor` are too old to bear
 //! on it. `history.slack()` allows for clocks that differ a little.
 
-use super::{Answer, Case, Verdict};
+use super::{Answer, Attribution, Case};
 use crate::cause::Cause;
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
@@ -55,13 +55,13 @@ pub(super) fn handed_over(case: &Case<'_>) -> Option<Answer> {
     let is_sealing =
         |stop: &Event| history.by(leader, stop.time, stop.time).any(|event| event.fact == Fact::Sealed);
     let verdict = if stop.is_some_and(is_sealing) {
-        Verdict::shown(Cause::Shutdown, format!("{name} was sealed, and handed over to {heir}"))
+        Attribution::shown(Cause::Shutdown, format!("{name} was sealed, and handed over to {heir}"))
     } else if stop.is_some() {
-        Verdict::shown(Cause::Shutdown, format!("{name} was shut down, and handed over to {heir}"))
+        Attribution::shown(Cause::Shutdown, format!("{name} was shut down, and handed over to {heir}"))
     } else if closed.is_some() {
-        Verdict::likely(Cause::Shutdown, format!("{name} handed over to {heir}, and then ended"))
+        Attribution::likely(Cause::Shutdown, format!("{name} handed over to {heir}, and then ended"))
     } else {
-        Verdict::shown_if(is_logged && has_log, Cause::Transfer, format!("{name} handed over to {heir}"))
+        Attribution::shown_if(is_logged && has_log, Cause::Transfer, format!("{name} handed over to {heir}"))
     };
     Some(Answer { why: case.explain(verdict, &[stop, offer, taken, closed]), start: Some(gap.noticed) })
 }
@@ -75,14 +75,14 @@ pub(super) fn shut_down(case: &Case<'_>) -> Option<Answer> {
     let verdict = match line.fact {
         // Vault seals itself when it shuts down too.
         Fact::Sealed if case.restart().is_some_and(is_new_process) => {
-            Verdict::likely(Cause::Shutdown, format!("{name} was shut down, and started again"))
+            Attribution::likely(Cause::Shutdown, format!("{name} was shut down, and started again"))
         }
         Fact::Stopping => {
-            Verdict::shown(Cause::Shutdown, format!("{name} was shut down without handing over"))
+            Attribution::shown(Cause::Shutdown, format!("{name} was shut down without handing over"))
         }
-        Fact::Sealed => Verdict::shown(Cause::Sealed, format!("{name} was sealed")),
-        Fact::Removed => Verdict::shown(Cause::Shutdown, format!("{name} was removed from the cluster")),
-        _ => Verdict::shown(Cause::Crash, format!("{name} ended with a fatal error")),
+        Fact::Sealed => Attribution::shown(Cause::Sealed, format!("{name} was sealed")),
+        Fact::Removed => Attribution::shown(Cause::Shutdown, format!("{name} was removed from the cluster")),
+        _ => Attribution::shown(Cause::Crash, format!("{name} ended with a fatal error")),
     };
 
     // A server that leaves may lead for some seconds more, so its closed connections mark the start better.
@@ -127,7 +127,7 @@ pub(super) fn crashed(case: &Case<'_>) -> Option<Answer> {
 }
 
 /// How sure it is that a leader whose process ended at `gone` crashed, and was not shut down.
-fn crash_verdict(case: &Case<'_>, gone: Time) -> Verdict {
+fn crash_verdict(case: &Case<'_>, gone: Time) -> Attribution {
     let Case { gap, history, leader, name } = *case;
     let has_closed = case.closed().is_some();
     let has_restarted = case.restart().is_some();
@@ -140,7 +140,7 @@ fn crash_verdict(case: &Case<'_>, gone: Time) -> Verdict {
             (true, false) => format!("{name} was killed or crashed: its log and its connections end"),
             (false, _) => format!("{name} crashed, lost power or hung, and started again"),
         };
-        return Verdict::shown_if(has_closed && has_restarted, Cause::Crash, summary);
+        return Attribution::shown_if(has_closed && has_restarted, Cause::Crash, summary);
     }
 
     let summary = if has_closed {
@@ -152,9 +152,9 @@ fn crash_verdict(case: &Case<'_>, gone: Time) -> Verdict {
     // etcd hands over when it shuts down, so the heir's log would have a transfer in place of a timeout.
     let has_log_of_heir = gap.new.is_some_and(|new| history.covers(new.leader, gap.noticed));
     if history.system == System::Etcd && has_log_of_heir && gap.timed_out.is_some() {
-        Verdict::likely(Cause::Crash, summary)
+        Attribution::likely(Cause::Crash, summary)
     } else {
-        Verdict::unknown(summary)
+        Attribution::unknown(summary)
     }
 }
 

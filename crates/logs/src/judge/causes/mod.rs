@@ -86,7 +86,7 @@ pub(super) fn explain(gap: &Gap<'_>) -> Answer {
 
     // Every rule goes by the times between lines.
     if !gap.history.has_times() {
-        let verdict = Verdict::unknown(format!("{} ceased to lead", case.name));
+        let verdict = Attribution::unknown(format!("{} ceased to lead", case.name));
         return Answer { why: case.explain(verdict, &[gap.stepped_down]), start: None };
     }
     RULES.iter().find_map(|rule| rule(&case)).unwrap_or_else(|| went_silent(&case))
@@ -105,13 +105,13 @@ pub(super) fn absence(gap: &Gap<'_>, cause: Cause, from: Time) -> Option<Span> {
 }
 
 /// A cause, how certain it is, and the sentence that tells it.
-pub(super) struct Verdict {
+pub(super) struct Attribution {
     cause: Cause,
     certainty: Certainty,
     summary: String,
 }
 
-impl Verdict {
+impl Attribution {
     pub(super) const fn shown(cause: Cause, summary: String) -> Self {
         Self { cause, certainty: Shown, summary }
     }
@@ -198,7 +198,7 @@ impl<'a> Case<'a> {
     }
 
     /// The explanation that blames the leader. The campaign that noticed the outage joins the evidence.
-    fn explain(&self, verdict: Verdict, lines: &[Option<&'a Event>]) -> Explanation {
+    fn explain(&self, verdict: Attribution, lines: &[Option<&'a Event>]) -> Explanation {
         let lines = lines.iter().copied().chain([self.gap.timed_out]);
         verdict.blaming(self.history, Some(self.leader), lines)
     }
@@ -240,7 +240,7 @@ fn deposed(case: &Case<'_>) -> Option<Answer> {
     let campaigned_alone = campaign.is_some() && (0..history.members.len()).any(is_witness);
 
     let summary = format!("{} had not heard {name}, and deposed it with a higher term", history.name(rival));
-    let verdict = Verdict::shown_if(refusal.is_some() || campaigned_alone, Cause::Disruption, summary);
+    let verdict = Attribution::shown_if(refusal.is_some() || campaigned_alone, Cause::Disruption, summary);
     let why = verdict.blaming(history, Some(rival), [Some(line), refusal, campaign]);
     Some(Answer { why, start: Some(line.time) })
 }
@@ -265,5 +265,5 @@ fn went_silent(case: &Case<'_>) -> Answer {
     let missed = history
         .near(gap.noticed - history.slack(), gap.until + history.slack())
         .find(|event| event.is_about(leader) && matches!(event.fact, Fact::Lost | Fact::Unreachable));
-    Answer { why: case.explain(Verdict::unknown(summary), &[missed, gap.stepped_down]), start: None }
+    Answer { why: case.explain(Attribution::unknown(summary), &[missed, gap.stepped_down]), start: None }
 }

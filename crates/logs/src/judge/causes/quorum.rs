@@ -4,7 +4,7 @@
 //! `gap` is the period without a leader between the leaders `gap.old` and `gap.new`. A member first reacted
 //! to it at `gap.noticed`. A verdict is *shown* if no other cause leaves the same lines.
 
-use super::{Answer, Case, Unheard, Verdict};
+use super::{Answer, Attribution, Case, Unheard};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
 use crate::event::{Event, Fact, Id};
@@ -70,7 +70,7 @@ fn why_lost<'a>(case: &Case<'a>, gave_up: &'a Event, unheard: Option<Unheard<'a>
     let Cut { rival, apart } = signs_of_a_cut(case, gave_up);
     if apart.is_some() {
         let summary = format!("{name} was cut off: it ran, but it and the others did not hear each other");
-        let verdict = Verdict::shown(Cause::Isolation, summary);
+        let verdict = Attribution::shown(Cause::Isolation, summary);
         return case.explain(verdict, &[Some(gave_up), complaint, rival, apart]);
     }
 
@@ -82,16 +82,18 @@ fn why_lost<'a>(case: &Case<'a>, gave_up: &'a Event, unheard: Option<Unheard<'a>
         let summary = format!("{name} was held up, and then found that it had heard no quorum for {length}");
         let is_pause = length >= history.timeout;
         let verdict =
-            if is_pause { Verdict::likely(Cause::Pause, summary) } else { Verdict::unknown(summary) };
+            if is_pause { Attribution::likely(Cause::Pause, summary) } else { Attribution::unknown(summary) };
         return case.explain(verdict, &[Some(gave_up), complaint]);
     }
 
     // A rival shows that the followers ran, which leaves the network.
     let verdict = if rival.is_some() {
         let summary = format!("{name} was cut off: it heard no quorum, and the others elected a leader");
-        Verdict::likely(Cause::Isolation, summary)
+        Attribution::likely(Cause::Isolation, summary)
     } else {
-        Verdict::unknown(format!("{name} ran, but heard no quorum: the network, or its followers stalled"))
+        Attribution::unknown(format!(
+            "{name} ran, but heard no quorum: the network, or its followers stalled"
+        ))
     };
     let from = gave_up.time - history.timeout * TIMEOUTS_TO_STEP_DOWN;
     let until = gave_up.time + history.timeout * TIMEOUTS_TO_DISCONNECT;
@@ -152,7 +154,7 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     let history = gap.history;
     let member = gap.timed_out.and_then(|sign| sign.own);
     let name = member.map_or("A member", |member| history.name(member));
-    let answer = |verdict: Verdict, line| Answer {
+    let answer = |verdict: Attribution, line| Answer {
         why: verdict.blaming(history, member, [line, gap.timed_out]),
         start: None,
     };
@@ -182,7 +184,7 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     let is_normal = length <= election || (length <= LONGEST_ROLLOUT && follows_start);
     if gap.new.is_some() && is_normal && started.is_some() {
         let summary = format!("{name} had just started, and knew no leader");
-        return answer(Verdict::shown(Cause::Start, summary), started);
+        return answer(Attribution::shown(Cause::Start, summary), started);
     }
 
     // The cause stays open, and a failed connection is the only hint.
@@ -196,7 +198,7 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
         Some(_) => format!("{name} had no leader when the logs begin"),
     };
     let failed = history.near(since, gap.until).find(|event| event.fact.is_failed_connection());
-    answer(Verdict::unknown(summary), failed)
+    answer(Attribution::unknown(summary), failed)
 }
 
 /// The names of the peers that a member asked for their votes in a gap, and that gave none.

@@ -3,7 +3,7 @@
 //! Each rule returns `None` if the lines don't fit it. `gap.noticed` is when a member first reacted to the
 //! loss of the leader. A line with only whole seconds is `coarse`, and may be as late as its `latest()`.
 
-use super::{Answer, Case, Verdict};
+use super::{Answer, Attribution, Case};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
 use crate::event::{Event, Fact};
@@ -54,12 +54,12 @@ pub(super) fn slow_sync(case: &Case<'_>) -> Option<Answer> {
     let was_paused = was_asked && was_silent && may_have_woken && !sync.coarse;
 
     let verdict = if ran.is_some() {
-        Verdict::shown(Cause::Disk, format!("{name} waited {took} for its disk, and sent no heartbeats"))
+        Attribution::shown(Cause::Disk, format!("{name} waited {took} for its disk, and sent no heartbeats"))
     } else if was_paused {
         let summary = format!("{name} was paused for {took}: it logged nothing, even of the election");
-        Verdict::likely(Cause::Pause, summary)
+        Attribution::likely(Cause::Pause, summary)
     } else {
-        Verdict::unknown(format!("{name} stalled for {took} in a sync: its disk, or a pause"))
+        Attribution::unknown(format!("{name} stalled for {took} in a sync: its disk, or a pause"))
     };
     let why = Explanation { lasted: Some(took), ..case.explain(verdict, &[Some(sync), ran.or(woke)]) };
     Some(Answer { why, start: case.plausible_start(start) })
@@ -86,13 +86,13 @@ pub(super) fn late_heartbeat(case: &Case<'_>) -> Option<Answer> {
     let mut during = history.by(leader, line.time - late + MARGIN, line.time);
     let ran = during.find(|event| event.latest() + MARGIN < line.time);
     let verdict = if ran.is_some() {
-        Verdict::likely(Cause::Overload, format!("{name} ran, but sent a heartbeat {late} late"))
+        Attribution::likely(Cause::Overload, format!("{name} ran, but sent a heartbeat {late} late"))
     } else if gap.deposed.is_some_and(|deposed| line.time < deposed.time - MARGIN) {
         let summary =
             format!("{name} sent a heartbeat {late} late, from load or a slow disk, and was deposed");
-        Verdict::likely(Cause::Overload, summary)
+        Attribution::likely(Cause::Overload, summary)
     } else {
-        Verdict::likely(Cause::Pause, format!("{name} stalled, and sent a heartbeat {late} late"))
+        Attribution::likely(Cause::Pause, format!("{name} stalled, and sent a heartbeat {late} late"))
     };
 
     let lasted = Some(timers::stall_behind(history, late));
@@ -143,5 +143,5 @@ pub(super) fn froze(case: &Case<'_>) -> Option<Answer> {
         format!("{name} was paused: it logged nothing until {}, and then stepped down", back.time.clock());
     let lines = [unheard.map(|unheard| unheard.line), Some(stepped_down)];
     let start = unheard.and_then(|unheard| case.plausible_start(unheard.since()));
-    Some(Answer { why: case.explain(Verdict::likely(Cause::Pause, summary), &lines), start })
+    Some(Answer { why: case.explain(Attribution::likely(Cause::Pause, summary), &lines), start })
 }

@@ -15,7 +15,7 @@ use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Finding, Level, System};
 use crate::event::{Fact, Id};
 use crate::known::BACK_UP_FIRST;
-use crate::state::{Standing, State};
+use crate::state::{State, StateAtEnd};
 use plan::{Action, Condition, Seat};
 
 impl Quorum<'_, '_> {
@@ -23,7 +23,7 @@ impl Quorum<'_, '_> {
     /// about absent members.
     pub(super) fn remedy(
         &self,
-        standing: &Standing,
+        standing: &StateAtEnd,
         charges: &[Charge<'_, '_>],
         findings: &mut [Finding],
     ) -> Vec<String> {

@@ -3,8 +3,8 @@
 use super::*;
 
 /// The events that happen in a run of one step.
-fn sighted(step: impl Fn(&mut Script) -> &mut Script) -> Vec<Event> {
-    let mut s = Script::of(3);
+fn sighted(step: impl Fn(&mut RecordBuilder) -> &mut RecordBuilder) -> Vec<Event> {
+    let mut s = RecordBuilder::of(3);
     s.ms(100);
     step(&mut s);
     let is_sighted = |event: &Event| {
@@ -123,7 +123,7 @@ fn what_is_done_to_frames_and_kept_from_them_is_told() {
 
 #[test]
 fn a_leader_is_deposed_when_it_gives_up_its_role_not_when_it_crashes() {
-    let deposed = |step: &dyn Fn(&mut Script) -> &mut Script| {
+    let deposed = |step: &dyn Fn(&mut RecordBuilder) -> &mut RecordBuilder| {
         sighted(|s| step(s.leads(1, 1))).contains(&Event::LeaderDeposed)
     };
     assert!(deposed(&|s| s.follows(1, 2, None)));
@@ -137,7 +137,7 @@ fn a_leader_is_deposed_when_it_gives_up_its_role_not_when_it_crashes() {
 
 #[test]
 fn a_role_told_twice_is_no_second_candidacy() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(100).campaigns(1, 1).campaigns(1, 1).ms(200).campaigns(1, 2);
     is(&s, Expectation::Sometimes(Event::Candidacy), Held, "2 times, first n1 at 100ms, record #4");
     is(&s, Expectation::Never(Event::Candidacy), Failed, "2 times, first n1 at 100ms, record #4");

@@ -8,8 +8,8 @@ const SETTLED: Expectation = Expectation::Settled { within: Duration::from_milli
 
 /// n1 leads and serves commands; the run settles at 5 s with two entries committed, the second of which n3
 /// lacks.
-fn before() -> Script {
-    let mut s = Script::of(3);
+fn before() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(100).wakes(1).appends(1, 1, "no-op a").leads(1, 1).follows(2, 1, Some(1)).follows(3, 1, Some(1));
     s.flushes(1).wakes(2).stores(2, 1, "no-op a").wakes(3).stores(3, 1, "no-op a");
     s.ms(200).wakes(1).commits(1, 2).applies(1, 2).wakes(2).commits(2, 2).applies(2, 2);
@@ -18,7 +18,7 @@ fn before() -> Script {
 }
 
 /// A new command is requested at `ms` and applied by these nodes.
-fn serves(s: &mut Script, ms: u64, nodes: &[u32]) {
+fn serves(s: &mut RecordBuilder, ms: u64, nodes: &[u32]) {
     s.ms(ms).invokes(1, ms);
     asks(s, 1, 1);
     s.wakes(1).appends(1, 1, "b").accepts(1, 3, 1).flushes(1);
@@ -31,7 +31,7 @@ fn serves(s: &mut Script, ms: u64, nodes: &[u32]) {
     s.done(1, ms);
 }
 
-fn well() -> Script {
+fn well() -> RecordBuilder {
     let mut s = before();
     s.ms(5500).wakes(3).commits(3, 2).applies(3, 2);
     serves(&mut s, 5600, &[1, 2, 3]);
@@ -118,7 +118,7 @@ fn a_command_counts_once_it_can_be_carried_out() {
 /// Whatever the bound, what is committed is committed.
 #[test]
 fn a_bound_longer_than_the_run_before_it_hides_no_commit() {
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.ms(100).wakes(1).appends(1, 1, "no-op").leads(1, 1).flushes(1).ms(1200).invokes(1, 1);
     asks(&mut s, 1, 1);
     s.wakes(1).appends(1, 1, "a").accepts(1, 2, 1).flushes(1);
@@ -141,7 +141,7 @@ fn a_bound_longer_than_the_run_before_it_hides_no_commit() {
 /// If a run settles for all nodes, learners belong to the core as long as they are members.
 #[test]
 fn learners_owe_what_voters_do() {
-    let members = |s: &mut Script, learners: &[u32]| {
+    let members = |s: &mut RecordBuilder, learners: &[u32]| {
         let index = Index(1);
         let nodes = learners.iter().copied().map(NodeId).collect();
         s.wakes(1).record(NodeId(1), Body::Membership { part: MembersPart::Learners, index, nodes });

@@ -3,8 +3,8 @@
 use super::*;
 
 /// At 300 ms n2 leads the term that n1 leads; at 400 ms n1 overwrites its own log.
-fn two_violations() -> Script {
-    let mut s = Script::of(3);
+fn two_violations() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     s.ms(100).wakes(1).appends(1, 1, "a").leads(1, 1);
     s.ms(300).wakes(2).leads(2, 1);
     s.ms(400).wakes(1).truncates(1, 1).ms(500).wakes(1);
@@ -39,14 +39,14 @@ fn a_violation_expected_in_vain_fails_and_what_was_not_examined_is_vacuous() {
     let violates = Expectation::Violates(Property::ElectionSafety);
     is(&two_violations(), violates, Held, "once, first at 300ms, record #8");
     is(&two_reigns(), violates, Failed, "it held each time that it was examined: 2 times");
-    is(&Script::of(3), violates, Vacuous, "it was never examined");
+    is(&RecordBuilder::of(3), violates, Vacuous, "it was never examined");
     assert_eq!(report(&two_reigns(), &[violates]).verdict, RunVerdict::Expectation);
-    assert_eq!(report(&Script::of(3), &[violates]).verdict, RunVerdict::Vacuous);
+    assert_eq!(report(&RecordBuilder::of(3), &[violates]).verdict, RunVerdict::Vacuous);
 }
 
 /// A history with too many writes of unknown outcome to decide whether one explains the final value.
-fn in_doubt() -> Script {
-    let mut s = Script::of(3);
+fn in_doubt() -> RecordBuilder {
+    let mut s = RecordBuilder::of(3);
     for operation in 1..200 {
         s.turns_to(1, operation, 3, true).returns(1, operation, Returned::Unknown);
     }
@@ -75,7 +75,7 @@ fn what_can_not_be_decided_is_no_pass_and_no_failure() {
 #[test]
 fn what_is_expected_to_hold_has_to_be_examined() {
     let ordered = Expectation::Linearizable;
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     is(&s, ordered, Vacuous, "it was never examined");
     s.turns_to(1, 1, 3, true).is_told(1, 1, 0, true).turns_to(1, 2, 3, false).is_told(1, 2, 0, false);
     let report = report(&s, &[ordered]);
@@ -94,7 +94,7 @@ fn what_is_expected_to_hold_has_to_be_examined() {
         (RunVerdict::Safety, 0),
         "it is owed since it is expected"
     );
-    let mut s = Script::of(3);
+    let mut s = RecordBuilder::of(3);
     s.turns_to(1, 1, 3, false).is_told(1, 1, 0, false);
     is(&s, ordered, Held, "it held each time that it was examined: once");
 }

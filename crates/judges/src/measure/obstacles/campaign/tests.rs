@@ -16,12 +16,12 @@ const REQUEST: u8 = 1;
 const REPLY: u8 = 2;
 
 /// A candidacy among three voters that began at time 0, in the step of record 1.
-struct Script {
+struct CandidacyBuilder {
     campaign: Campaign,
     records: u64,
 }
 
-impl Script {
+impl CandidacyBuilder {
     fn new() -> Self {
         let start = record(2, Some(1), 0, CANDIDATE, Body::Woke);
         Self { campaign: Campaign::new(CANDIDATE, Some(TERM), Duration::ZERO, &start), records: 2 }
@@ -95,7 +95,7 @@ fn an_answer_is_known_by_its_call() {
         (REQUEST, false, Answer::Awaited),
         (CONNECT, false, Answer::Awaited),
     ] {
-        let mut script = Script::new();
+        let mut script = CandidacyBuilder::new();
         script.send(0, CANDIDATE, CONNECT, false, Some(1));
         script.answer(2, CONNECT, false);
         script.ask(5);
@@ -107,14 +107,14 @@ fn an_answer_is_known_by_its_call() {
 #[test]
 fn a_round_trip_is_blamed_only_if_the_network_took_the_time() {
     let on_its_way_since = |at| {
-        let mut script = Script::new();
+        let mut script = CandidacyBuilder::new();
         script.send(at, CANDIDATE, REQUEST, false, None);
         script.hindrance(Ending::TimedOut, 300)
     };
     assert_eq!(on_its_way_since(10), Some(Cause::RoundTrip));
     assert_eq!(on_its_way_since(290), None);
 
-    let mut unanswered = Script::new();
+    let mut unanswered = CandidacyBuilder::new();
     unanswered.ask(0);
     assert_eq!(unanswered.hindrance(Ending::TimedOut, 300), None);
 }
@@ -122,7 +122,7 @@ fn a_round_trip_is_blamed_only_if_the_network_took_the_time() {
 #[test]
 fn a_disk_is_blamed_only_while_the_candidate_writes() {
     let won = |durable_at, asks_at| {
-        let mut script = Script::new();
+        let mut script = CandidacyBuilder::new();
         script.campaign.written(CANDIDATE, WriteId(1), &record(1, None, 0, CANDIDATE, Body::Woke));
         script.campaign.flushed(WriteId(1), Time::ZERO + ms(durable_at));
         script.ask(asks_at);

@@ -11,17 +11,17 @@ use crate::explain::remedy::Setting;
 use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::rollout::deployable;
 use crate::fuzz::failure_modes::gate::Effort;
-use squall_fuzzer::failure_modes::{Row, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
 
 /// All standard defences that a cluster lacks, as one change.
-pub(super) fn defences(testbed: &Testbed, _: &[Row]) -> Vec<Candidate> {
-    standard_defences(testbed).pop().into_iter().collect()
+pub(super) fn defences(under_test: &ClusterUnderTest, _: &[Row]) -> Vec<Candidate> {
+    standard_defences(under_test).pop().into_iter().collect()
 }
 
 /// Timeouts that split fewer votes, the shortest first. They slow each failover down, so some row has to
 /// fail.
-pub(super) fn wider_timeouts(testbed: &Testbed, rows: &[Row]) -> Vec<Candidate> {
-    let (plan, present) = (&testbed.scenario, Setting::of(&testbed.scenario));
+pub(super) fn wider_timeouts(under_test: &ClusterUnderTest, rows: &[Row]) -> Vec<Candidate> {
+    let (plan, present) = (&under_test.scenario, Setting::of(&under_test.scenario));
     let settings = match plan.cluster.system {
         _ if failing_rows(rows) == 0 => Vec::new(),
         Some(system) => deployable::choices(system)
@@ -40,7 +40,7 @@ pub(super) fn wider_timeouts(testbed: &Testbed, rows: &[Row]) -> Vec<Candidate> 
 
     let wider = settings.into_iter().filter(|setting| setting.most > present.most);
     let remedies = wider.flat_map(|setting| single_changes(plan, &deployable::with_timers(plan, setting)));
-    remedies.filter_map(|remedy| FileChange::new(plan, remedy).tried_on(testbed)).collect()
+    remedies.filter_map(|remedy| FileChange::new(plan, remedy).tried_on(under_test)).collect()
 }
 
 /// The first candidate that leaves room under the goal, or else the one that comes nearest, with its table.
@@ -55,7 +55,7 @@ pub(super) fn roomiest(
         let Some(cluster) = with_room(&candidate, present, task, runner) else { continue };
         let rows = cluster.rows(task);
         let lack =
-            (failing_rows(&rows), StableLimit::new(&cluster.testbed, &rows).map(|limit| limit.worst_ns));
+            (failing_rows(&rows), StableLimit::new(&cluster.under_test, &rows).map(|limit| limit.worst_ns));
         tried.push((lack, (cluster, candidate)));
         if lack == (0, None) {
             break;
@@ -75,7 +75,7 @@ fn with_room(
     let before = failing_rows(&present.rows(task));
     let allowed = if candidate.change.is_standard_defence() { before } else { before / 2 };
 
-    let mut cluster = TestedVariant::new(candidate.testbed.clone());
+    let mut cluster = TestedVariant::new(candidate.under_test.clone());
     while cluster.extend(task, runner)? {
         if failing_rows(&cluster.rows(task)) > allowed {
             return None;

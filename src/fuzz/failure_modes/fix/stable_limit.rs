@@ -4,7 +4,7 @@ use crate::fuzz::failure_modes::notes::ROOM_FOR_LUCK;
 use crate::fuzz::failure_modes::text::time;
 use squall_core::plan::Expectation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Course, Family, Row, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Family, Row, ServiceGrade};
 
 /// A limit on downtime leaves room for this many.
 const SPLIT_VOTES: u64 = 2;
@@ -26,12 +26,12 @@ pub(super) struct StableLimit {
 
 impl StableLimit {
     /// None if the goal has room, or if no limit would help.
-    pub(super) fn new(testbed: &Testbed, rows: &[Row]) -> Option<Self> {
+    pub(super) fn new(under_test: &ClusterUnderTest, rows: &[Row]) -> Option<Self> {
         let worst =
             |figure: fn(&Row) -> u64| rows.iter().filter(|row| depends_on_limit(row)).map(figure).max();
         let limits = [
-            Self::of_downtime(testbed, worst(|row| row.of_all_clients.worst_outage_ns)?),
-            Self::of_availability(testbed, worst(|row| row.impact.worst_loss_ns)?),
+            Self::of_downtime(under_test, worst(|row| row.of_all_clients.worst_outage_ns)?),
+            Self::of_availability(under_test, worst(|row| row.impact.worst_loss_ns)?),
         ];
         limits
             .into_iter()
@@ -40,10 +40,10 @@ impl StableLimit {
             .max_by_key(|limit| limit.is_enough)
     }
 
-    fn of_downtime(testbed: &Testbed, worst_ns: u64) -> Option<Self> {
-        is_tight(worst_ns, allowed_downtime(testbed)?.nanos()).then(|| {
+    fn of_downtime(under_test: &ClusterUnderTest, worst_ns: u64) -> Option<Self> {
+        is_tight(worst_ns, allowed_downtime(under_test)?.nanos()).then(|| {
             // A few runs may have had no split vote, and each one costs up to an election timeout.
-            let split_votes = testbed.plan.cluster.raft.election_timeout.1.saturating_mul(SPLIT_VOTES);
+            let split_votes = under_test.plan.cluster.raft.election_timeout.1.saturating_mul(SPLIT_VOTES);
             let roomy = (worst_ns as f64 * ROOM_FOR_LUCK).max(worst_ns as f64 + split_votes.nanos() as f64);
             let time = Duration::from_nanos(rounded_up(roomy) as u64);
             Self {
@@ -55,10 +55,10 @@ impl StableLimit {
         })
     }
 
-    fn of_availability(testbed: &Testbed, worst_ns: u64) -> Option<Self> {
-        let budget = testbed
+    fn of_availability(under_test: &ClusterUnderTest, worst_ns: u64) -> Option<Self> {
+        let budget = under_test
             .goal
-            .error_budget(testbed.schedule)
+            .error_budget(under_test.schedule)
             .filter(|budget| is_tight(worst_ns, budget.per_run_ns))?;
         let share = 1.0 - rounded_up(worst_ns as f64 * LEAST_ROOM / budget.judged_ns as f64);
         let limit = format!("at_least: {}", (share * 1e9).round() / 1e9);
@@ -93,7 +93,7 @@ impl StableLimit {
 /// An overload is judged only after its outage, and no limit covers one that lasts as long as its fault.
 fn depends_on_limit(row: &Row) -> bool {
     let is_close = if row.is_weak() {
-        row.fails_the_table() && row.impact.course < Course::Down
+        row.fails_the_table() && row.impact.course < ServiceGrade::Down
     } else {
         row.near_limit
     };
@@ -107,12 +107,12 @@ fn is_tight(worst: u64, allowed: u64) -> bool {
     worst as f64 * LEAST_ROOM > allowed as f64
 }
 
-fn allowed_downtime(testbed: &Testbed) -> Option<Duration> {
+fn allowed_downtime(under_test: &ClusterUnderTest) -> Option<Duration> {
     let limit = |expectation: &Expectation| match expectation {
         Expectation::Downtime { at_most, .. } => *at_most,
         _ => None,
     };
-    let without_fault = testbed.draw(0).plan;
+    let without_fault = under_test.draw(0).plan;
     without_fault.expectations.iter().filter_map(limit).min()
 }
 

@@ -5,7 +5,7 @@ use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::gate::{Effort, Side};
 use crate::fuzz::failure_modes::workers::{RunnerWorkers, follow_up};
 use crate::fuzz::failure_modes::{Difference, Gate, SavedTable};
-use squall_fuzzer::failure_modes::{Row, RowId, RunRequest, Standing, Table, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId, RowStatus, RunRequest, Table};
 
 /// The table of a costly cluster is left incomplete once it has taken this many events, and twice those of
 /// the user's own.
@@ -22,31 +22,35 @@ const ROUNDS_OF_CURE: u64 = 40;
 
 #[derive(Clone)]
 pub(super) struct TestedVariant {
-    pub(super) testbed: Testbed,
+    pub(super) under_test: ClusterUnderTest,
     pub(super) table: Table,
 }
 
 impl TestedVariant {
-    pub(super) fn new(testbed: Testbed) -> Self {
-        Self { testbed, table: Table::default() }
+    pub(super) fn new(under_test: ClusterUnderTest) -> Self {
+        Self { under_test, table: Table::default() }
     }
 
     pub(super) fn rows(&self, task: Task<'_>) -> Vec<Row> {
-        self.table.rows(&self.testbed, task.excuses)
+        self.table.rows(&self.under_test, task.excuses)
     }
 
     /// What its default table needs next, from the user's first seed on.
     pub(super) fn next_runs(&self, task: Task<'_>) -> Vec<RunRequest> {
-        next_runs(&self.table, &self.testbed, task)
+        next_runs(&self.table, &self.under_test, task)
     }
 
     /// Makes all runs that its default table needs, unless they are stopped or cost too much.
     pub(super) fn complete(&mut self, task: Task<'_>, runner: &Runner) {
-        let Self { testbed, table } = self;
+        let Self { under_test, table } = self;
         let next = |table: &Table| {
-            if is_too_costly(table, task) { Vec::new() } else { next_runs(table, testbed, task) }
+            if is_too_costly(table, task) { Vec::new() } else { next_runs(table, under_test, task) }
         };
-        table.fill(testbed, &next, &mut RunnerWorkers::new(testbed, &runner.within(Budget::unlimited(1))));
+        table.fill(
+            under_test,
+            &next,
+            &mut RunnerWorkers::new(under_test, &runner.within(Budget::unlimited(1))),
+        );
     }
 
     /// Makes its next runs. Returns whether there were any; `None` if they were stopped, or have cost too
@@ -59,7 +63,8 @@ impl TestedVariant {
     pub(super) fn clarify(&mut self, rows: &[&Row], task: Task<'_>, runner: &Runner) -> Option<bool> {
         let is_clear = rows.iter().any(|row| row.failed >= TELLING_FAILURES);
         let mut requests = self.next_runs(task);
-        requests.retain(|request| !is_clear && rows.iter().any(|row| row.id == request.row(&self.testbed)));
+        requests
+            .retain(|request| !is_clear && rows.iter().any(|row| row.id == request.row(&self.under_test)));
         self.run(&requests, task, runner)
     }
 
@@ -68,16 +73,16 @@ impl TestedVariant {
             return None;
         }
 
-        let mut workers = RunnerWorkers::new(&self.testbed, &runner.within(Budget::unlimited(1)));
-        self.table.run(&self.testbed, batch, &mut workers)?;
+        let mut workers = RunnerWorkers::new(&self.under_test, &runner.within(Budget::unlimited(1)));
+        self.table.run(&self.under_test, batch, &mut workers)?;
         Some(!batch.is_empty())
     }
 
     /// Its cluster with the user's load, faults and goal, where those are harder than its own.
-    pub(super) fn testbed_for_cures(&self, task: Task<'_>) -> Testbed {
-        let mut testbed = self.testbed.with_faults_covering(task.testbed);
-        testbed.schedule = task.testbed.schedule_for_variant(self.testbed.schedule);
-        testbed
+    pub(super) fn cluster_for_cures(&self, task: Task<'_>) -> ClusterUnderTest {
+        let mut under_test = self.under_test.with_faults_covering(task.under_test);
+        under_test.schedule = task.under_test.schedule_for_variant(self.under_test.schedule);
+        under_test
     }
 
     /// Its rows, after each that seems cured has met the user's load, faults and goal, which may be harder
@@ -87,17 +92,21 @@ impl TestedVariant {
         let seems_cured = |row: &&Row| !row.is_weak() && task.failing().any(|before| before.id == row.id);
         let cured = Vec::from_iter(rows.iter().filter(seems_cured).map(|row| row.id));
 
-        let mut checked = Self { testbed: self.testbed_for_cures(task), ..self.clone() };
-        let has_same_faults = checked.testbed.runs_like(&self.testbed);
+        let mut checked = Self { under_test: self.cluster_for_cures(task), ..self.clone() };
+        let has_same_faults = checked.under_test.runs_like(&self.under_test);
         checked.table.runs.retain(|(_, run)| !cured.contains(&run.row) || has_same_faults && !run.is_thin);
 
-        let seeds = (task.first_seed()..).take((ROUNDS_OF_CURE * self.testbed.seeds_per_round()) as usize);
+        let seeds = (task.first_seed()..).take((ROUNDS_OF_CURE * self.under_test.seeds_per_round()) as usize);
         let lacking = seeds.filter(|seed| {
-            cured.contains(&self.testbed.row_of(*seed)) && checked.table.full_run(*seed).is_none()
+            cured.contains(&self.under_test.row_of(*seed)) && checked.table.full_run(*seed).is_none()
         });
         let batch = Vec::from_iter(lacking.map(RunRequest::full));
-        checked.table.run(&checked.testbed, &batch, &mut RunnerWorkers::new(&checked.testbed, runner))?;
-        follow_up(&mut checked.table, &checked.testbed, runner);
+        checked.table.run(
+            &checked.under_test,
+            &batch,
+            &mut RunnerWorkers::new(&checked.under_test, runner),
+        )?;
+        follow_up(&mut checked.table, &checked.under_test, runner);
         Some(checked.rows(task))
     }
 
@@ -109,7 +118,7 @@ impl TestedVariant {
         task: Task<'_>,
         runner: &Runner,
     ) -> Difference {
-        let [before, after] = [old, self].map(|one| SavedTable::new(&one.testbed, &one.rows(task)));
+        let [before, after] = [old, self].map(|one| SavedTable::new(&one.under_test, &one.rows(task)));
         let gate = Gate { tolerated: 0.0, accepted: &[], runner: &runner.within(Budget::unlimited(1)) };
         gate.compare_with(
             effort,
@@ -119,10 +128,10 @@ impl TestedVariant {
     }
 }
 
-fn next_runs(table: &Table, testbed: &Testbed, task: Task<'_>) -> Vec<RunRequest> {
+fn next_runs(table: &Table, under_test: &ClusterUnderTest, task: Task<'_>) -> Vec<RunRequest> {
     let unchanged = unchanged_rows(table, task);
-    let mut batch = table.next_runs(testbed, task.first_seed());
-    batch.retain(|request| !unchanged.contains(&request.row(testbed)));
+    let mut batch = table.next_runs(under_test, task.first_seed());
+    batch.retain(|request| !unchanged.contains(&request.row(under_test)));
     batch
 }
 
@@ -136,7 +145,7 @@ pub(super) fn unchanged_rows(table: &Table, task: Task<'_>) -> Vec<RowId> {
     let is_unchanged = |row: &&Row| {
         let mut own = table.runs.iter().filter(|(_, run)| run.row == row.id).peekable();
         let is_known =
-            row.standing == Standing::Passes && row.runs >= RUNS_OF_KNOWN_ROW && !row.is_of_pairs();
+            row.standing == RowStatus::Passes && row.runs >= RUNS_OF_KNOWN_ROW && !row.is_of_pairs();
         is_known
             && own.peek().is_some()
             && own.all(|(seed, run)| task.table.full_run(*seed).is_some_and(|before| before.is_like(run)))

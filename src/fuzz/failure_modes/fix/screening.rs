@@ -10,7 +10,7 @@ use crate::experiment::Trials;
 use crate::explain::remedy::search::ranking::in_order;
 use crate::explain::remedy::search::rounds::rounds;
 use crate::explain::remedy::{FRESH_SEEDS, Goal};
-use squall_fuzzer::failure_modes::{Row, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
 use std::iter::zip;
 
 /// Maximum number of runs for each candidate.
@@ -26,7 +26,7 @@ const TELLING_FAILURES: u64 = 8;
 const FINALISTS: usize = 4;
 
 /// A change that has proved to help.
-pub(super) struct Step {
+pub(super) struct ProvedChange {
     pub(super) candidate: Candidate,
 
     /// The tests in which it gains, and the number of runs that proved it.
@@ -47,13 +47,13 @@ pub(super) struct Screening<'a> {
 impl<'a> Screening<'a> {
     pub(super) fn new(
         candidates: &[Candidate],
-        testbed: &'a Testbed,
+        under_test: &'a ClusterUnderTest,
         rows: &[&'a Row],
         runs: &Runs<'_>,
     ) -> Option<Self> {
-        let sample = runs.sample(testbed, rows);
+        let sample = runs.sample(under_test, rows);
         let mut present = Trials::default();
-        let promising = promising(candidates, testbed, rows, runs)?;
+        let promising = promising(candidates, under_test, rows, runs)?;
         let mut field = Vec::from_iter(promising.into_iter().map(|candidate| (candidate, Trials::default())));
 
         for round in rounds(0..RUNS_OF_SCREENING, sample.size(FRESH_SEEDS)) {
@@ -64,17 +64,17 @@ impl<'a> Screening<'a> {
                 break;
             }
 
-            runs.extend(&mut present, &sample, testbed, round.end)?;
+            runs.extend(&mut present, &sample, under_test, round.end)?;
             for (candidate, trials) in &mut field {
-                runs.extend(trials, &sample, &candidate.testbed, round.end)?;
+                runs.extend(trials, &sample, &candidate.under_test, round.end)?;
             }
 
             field.retain(|(_, trials)| !trials.do_net_harm(&present, Goal::PASS));
             field = in_order(field, |candidate| &candidate.change.remedy, &present, Goal::PASS);
 
             // Pre-vote without check-quorum lets a deaf leader stay, so both together come first.
-            field.sort_by_key(|(Candidate { change, testbed }, _)| {
-                let raft = &testbed.plan.cluster.raft;
+            field.sort_by_key(|(Candidate { change, under_test }, _)| {
+                let raft = &under_test.plan.cluster.raft;
                 !(change.is_standard_defence() && raft.pre_vote && raft.check_quorum)
             });
 
@@ -93,13 +93,13 @@ impl<'a> Screening<'a> {
         (candidate, trials): &(Candidate, Trials),
         aim: Aim,
         runs: &Runs<'_>,
-    ) -> Option<Step> {
-        let testbed = self.sample.testbed;
-        let figure = aim.figure(testbed);
+    ) -> Option<ProvedChange> {
+        let under_test = self.sample.under_test;
+        let figure = aim.figure(under_test);
 
         let (mut tests, mut counts_figure) = (Vec::new(), false);
         for row in &self.rows {
-            for test in testbed.tests_of(row.id) {
+            for test in under_test.tests_of(row.id) {
                 let [before, after] = [&self.present, trials].map(|all| self.sample.runs_of(test, all));
                 if let Some(gain) = aim.gain_in(row, figure, &before, &after) {
                     tests.push(test);
@@ -111,27 +111,27 @@ impl<'a> Screening<'a> {
             return None;
         }
 
-        let fresh = runs.sample_of_tests(testbed, tests);
+        let fresh = runs.sample_of_tests(under_test, tests);
         let runs = runs_to_prove(candidate, &fresh, counts_figure.then_some(aim), runs)?;
-        Some(Step { candidate: candidate.clone(), tests: fresh.tests, runs })
+        Some(ProvedChange { candidate: candidate.clone(), tests: fresh.tests, runs })
     }
 }
 
 /// The candidates that gain in one of the worst runs of these rows. That is cheap to see, but may be luck.
 fn promising(
     candidates: &[Candidate],
-    testbed: &Testbed,
+    under_test: &ClusterUnderTest,
     rows: &[&Row],
     runs: &Runs<'_>,
 ) -> Option<Vec<Candidate>> {
     let each = WORST_RUNS.div_ceil(rows.len());
     let worst = |row: &&Row| row.seeds[..(row.failed as usize).clamp(1, each)].to_vec();
     let seeds: Vec<u64> = rows.iter().flat_map(worst).collect();
-    let present = runs.of_seeds(&seeds, testbed, testbed)?;
+    let present = runs.of_seeds(&seeds, under_test, under_test)?;
 
     let mut promising = Vec::new();
     for candidate in candidates {
-        if zip(&present.0, &runs.of_seeds(&seeds, testbed, &candidate.testbed)?.0)
+        if zip(&present.0, &runs.of_seeds(&seeds, under_test, &candidate.under_test)?.0)
             .any(|(before, after)| gains_in_run(before, after))
         {
             promising.push(candidate.clone());
@@ -150,10 +150,10 @@ fn runs_to_prove(
 ) -> Option<u64> {
     let (mut before, mut after) = (Trials::default(), Trials::default());
     for round in rounds(0..RUNS_OF_PROOF, sample.size(2 * FRESH_SEEDS)) {
-        runs.extend(&mut before, sample, sample.testbed, round.end)?;
-        runs.extend(&mut after, sample, &candidate.testbed, round.end)?;
+        runs.extend(&mut before, sample, sample.under_test, round.end)?;
+        runs.extend(&mut after, sample, &candidate.under_test, round.end)?;
 
-        let aim = aim.map(|aim| (aim, aim.figure(sample.testbed)));
+        let aim = aim.map(|aim| (aim, aim.figure(sample.under_test)));
         match proof(&before, &after, aim, candidate.change.remedy.cost.is_last_resort()) {
             Proof::Shown => return Some(round.end),
             Proof::Open => {}
@@ -165,9 +165,10 @@ fn runs_to_prove(
 
 /// Whether a row fails too seldom on fresh seeds for a screening to tell its candidates apart. To see that
 /// takes the runs of one candidate.
-pub(super) fn is_too_rare_to_screen(row: &Row, testbed: &Testbed, runs: &Runs<'_>) -> bool {
-    let (sample, mut trials) = (runs.sample(testbed, &[row]), Trials::default());
+pub(super) fn is_too_rare_to_screen(row: &Row, under_test: &ClusterUnderTest, runs: &Runs<'_>) -> bool {
+    let (sample, mut trials) = (runs.sample(under_test, &[row]), Trials::default());
     rounds(0..RUNS_OF_SCREENING, sample.size(FRESH_SEEDS)).all(|round| {
-        runs.extend(&mut trials, &sample, testbed, round.end).is_some() && trials.failed() < FEWEST_FAILURES
+        runs.extend(&mut trials, &sample, under_test, round.end).is_some()
+            && trials.failed() < FEWEST_FAILURES
     })
 }

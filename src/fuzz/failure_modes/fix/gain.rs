@@ -1,7 +1,7 @@
 //! Decides from the runs without and with a change whether it helps.
 
 use crate::experiment::{self, Figure, Trial, Trials};
-use squall_fuzzer::failure_modes::{Course, Demand, Row, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Row, ServiceGrade};
 use squall_judges::report::RunVerdict;
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
@@ -53,10 +53,10 @@ pub(super) enum Proof {
 
 impl Aim {
     /// The figure that has to fall where as many runs fail.
-    pub(super) fn figure(self, testbed: &Testbed) -> Figure {
+    pub(super) fn figure(self, under_test: &ClusterUnderTest) -> Figure {
         match self {
             Self::Service => Trial::loss,
-            Self::Goal if testbed.goal.error_budget(testbed.schedule).is_some() => Trial::unavailable,
+            Self::Goal if under_test.goal.error_budget(under_test.schedule).is_some() => Trial::unavailable,
             Self::Goal => Trial::longest_unserved,
         }
     }
@@ -78,7 +78,7 @@ impl Aim {
 
         match self {
             Self::Goal => misses_goal && fails_rarely(row) && !is_cliff(row),
-            Self::Service => row.impact.course < Course::Down || !is_cliff(row),
+            Self::Service => row.impact.course < ServiceGrade::Down || !is_cliff(row),
         }
     }
 

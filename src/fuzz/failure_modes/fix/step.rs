@@ -5,7 +5,7 @@ use super::change::Candidate;
 use super::choice::{Price, Results};
 use super::gain::Aim;
 use super::runs::Runs;
-use super::screening::{Screening, Step};
+use super::screening::{ProvedChange, Screening};
 use super::tested::TestedVariant;
 use crate::fuzz::failure_modes::gate::Effort;
 use squall_fuzzer::failure_modes::Row;
@@ -23,7 +23,7 @@ pub(super) struct StepRuns<'a> {
     /// For each finalist, the number of its screening and its rank there.
     ranks: BTreeMap<usize, (usize, usize)>,
     /// The last gain that each finalist has proved, and the beginning of its table.
-    steps: BTreeMap<usize, Step>,
+    steps: BTreeMap<usize, ProvedChange>,
     tested: BTreeMap<usize, TestedVariant>,
 }
 
@@ -51,7 +51,7 @@ impl<'a> StepRuns<'a> {
     }
 
     /// The step with the chosen candidate, and the cluster after it.
-    pub(super) fn into_step(mut self, chosen: usize) -> Option<(Step, TestedVariant)> {
+    pub(super) fn into_step(mut self, chosen: usize) -> Option<(ProvedChange, TestedVariant)> {
         self.steps.remove(&chosen).zip(self.tested.remove(&chosen))
     }
 }
@@ -60,12 +60,13 @@ impl Results for StepRuns<'_> {
     fn finalists(&mut self, places: &[usize], with_degraded_rows: bool) -> Option<Vec<usize>> {
         let rows = [self.failing, if with_degraded_rows { self.degraded } else { &[] }].concat();
         let candidates = Vec::from_iter(places.iter().map(|place| self.candidates[*place].clone()));
-        let screening = Screening::new(&candidates, &self.present.testbed, &rows, self.runs)?;
+        let screening = Screening::new(&candidates, &self.present.under_test, &rows, self.runs)?;
 
         // No two candidates lead to the same text.
         let mut finalists = Vec::new();
         for (rank, (finalist, _)) in screening.finalists.iter().enumerate() {
-            let place = self.candidates.iter().position(|one| one.testbed.text == finalist.testbed.text)?;
+            let place =
+                self.candidates.iter().position(|one| one.under_test.text == finalist.under_test.text)?;
             self.ranks.insert(place, (self.screenings.len(), rank));
             finalists.push(place);
         }
@@ -82,7 +83,7 @@ impl Results for StepRuns<'_> {
     }
 
     fn price(&mut self, finalist: usize) -> Option<Price> {
-        let mut cluster = TestedVariant::new(self.candidates[finalist].testbed.clone());
+        let mut cluster = TestedVariant::new(self.candidates[finalist].under_test.clone());
         cluster.extend(self.task, self.runs.runner)?;
         let difference = cluster.since(self.present, Effort::Glance, self.task, self.runs.runner);
         self.tested.insert(finalist, cluster);

@@ -45,7 +45,7 @@ use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
 use squall_fuzzer::failure_modes::{
-    Excuses, Row, RowId, Table, Testbed, shows_weakness, usual_runs, verdict_of_table,
+    ClusterUnderTest, Excuses, Row, RowId, Table, shows_weakness, usual_runs, verdict_of_table,
 };
 use squall_judges::report::RunVerdict;
 use stable_limit::StableLimit;
@@ -110,10 +110,10 @@ pub(super) struct RemedyPlan {
     #[serde(skip)]
     pub(super) unchanged: Vec<RowId>,
     #[serde(skip)]
-    pub(super) testbed: Testbed,
-    /// The testbed in which the `cured` rows ran.
+    pub(super) under_test: ClusterUnderTest,
+    /// The cluster in which the `cured` rows ran.
     #[serde(skip)]
-    testbed_for_cures: Testbed,
+    cluster_for_cures: ClusterUnderTest,
     #[serde(skip)]
     difference: Difference,
     #[serde(skip)]
@@ -128,16 +128,16 @@ impl RemedyPlan {
         self.rows.iter().find(|row| row.id == id)
     }
 
-    /// The testbed in which the runs of one of its rows were drawn.
-    pub(super) fn testbed_of(&self, id: RowId) -> &Testbed {
-        if self.cured.contains(&id) { &self.testbed_for_cures } else { &self.testbed }
+    /// The cluster in which the runs of one of its rows were drawn.
+    pub(super) fn cluster_of(&self, id: RowId) -> &ClusterUnderTest {
+        if self.cured.contains(&id) { &self.cluster_for_cures } else { &self.under_test }
     }
 }
 
 /// The table that a plan is for.
 #[derive(Clone, Copy)]
 pub(super) struct Task<'a> {
-    pub(super) testbed: &'a Testbed,
+    pub(super) under_test: &'a ClusterUnderTest,
     pub(super) table: &'a Table,
     pub(super) rows: &'a [Row],
     pub(super) excuses: &'a Excuses,
@@ -150,17 +150,19 @@ impl<'a> Task<'a> {
     /// Whether any row may gain by a plan.
     pub(super) fn has_work(self) -> bool {
         let is_degraded = self.rows.iter().any(|row| self.minds_degraded(row));
-        self.rows.iter().any(|row| is_curable(row, self.testbed))
+        self.rows.iter().any(|row| is_curable(row, self.under_test))
             || self.fails_with_broken_raft()
             || !self.rows.is_empty() && !undo::edits_to_undo(self).is_empty()
-            || is_degraded && self.failing().next().is_none() && !standard_defences(self.testbed).is_empty()
+            || is_degraded
+                && self.failing().next().is_none()
+                && !standard_defences(self.under_test).is_empty()
     }
 
     /// About as many runs with the full load as take the time of its plan: a table, a comparison and a
     /// search.
     pub(super) fn usual_runs(self) -> u64 {
         let search = if self.failing().next().is_some() { FEWEST_RUNS_OF_SEARCH } else { 0 };
-        2 * usual_runs(self.testbed) + search
+        2 * usual_runs(self.under_test) + search
     }
 
     pub(super) fn plan(self, runner: &Runner) -> Planning {
@@ -172,7 +174,7 @@ impl<'a> Task<'a> {
     fn search(self, runner: &Runner) -> Planning {
         // A change without an assessment is of no use, so the search leaves time for that.
         let choosing = runner.within(self.budget()).for_time(runner.time_left().map(|time| time / 2));
-        let runs = Runs::new(self.testbed, &choosing);
+        let runs = Runs::new(self.under_test, &choosing);
         let mut draft = Draft::search(self, &runs);
         draft.make_room(self, &runs);
         let is_stopped = choosing.is_stopped();
@@ -181,14 +183,15 @@ impl<'a> Task<'a> {
         let plan = Some(draft)
             .filter(|draft| !draft.is_empty())
             .and_then(|draft| self.finish(draft, &runs.with(runner)));
-        let (testbed, rows) =
-            plan.as_ref().map_or((self.testbed, self.rows), |plan| (&plan.testbed, &plan.best_known_rows));
-        let missing_feature = self.missing_feature(testbed, rows, &runs.with(runner));
+        let (under_test, rows) = plan
+            .as_ref()
+            .map_or((self.under_test, self.rows), |plan| (&plan.under_test, &plan.best_known_rows));
+        let missing_feature = self.missing_feature(under_test, rows, &runs.with(runner));
 
         // A part of a table does not show how bad runs get.
         let is_whole = match &plan {
             Some(plan) => plan.verdict.is_some(),
-            None => self.table.next_runs(self.testbed, self.first_seed()).is_empty(),
+            None => self.table.next_runs(self.under_test, self.first_seed()).is_empty(),
         };
 
         let search = match choosing.budget.left() {
@@ -198,7 +201,8 @@ impl<'a> Task<'a> {
         };
 
         // A search that was stopped might still have met the goal.
-        let stable_limit = StableLimit::new(testbed, rows).filter(|_| is_whole && search != Extent::Stopped);
+        let stable_limit =
+            StableLimit::new(under_test, rows).filter(|_| is_whole && search != Extent::Stopped);
 
         // A goal that is met is not in question.
         let fails = rows.iter().any(Row::fails_the_table);
@@ -220,7 +224,7 @@ impl<'a> Task<'a> {
 
     /// Whether the plan has to begin by making Raft correct. Other settings could only hide its mistake.
     fn fails_with_broken_raft(self) -> bool {
-        self.testbed.plan.breaks_raft() && self.failing().next().is_some()
+        self.under_test.plan.breaks_raft() && self.failing().next().is_some()
     }
 
     /// Whether a row is degraded, and the user has not put up with that. A baseline does so for all.
@@ -232,7 +236,7 @@ impl<'a> Task<'a> {
     }
 
     fn original(self) -> TestedVariant {
-        TestedVariant { testbed: self.testbed.clone(), table: self.table.clone() }
+        TestedVariant { under_test: self.under_test.clone(), table: self.table.clone() }
     }
 
     /// The user's first seed, unless that lies so near the end of all numbers that a default table has no
@@ -262,7 +266,7 @@ impl<'a> Task<'a> {
         let is_for_safety = helped.iter().copied().any(is_unsafe);
         let mut cluster = draft.cluster;
         let mut assessment = self
-            .assess(&remedy, &runs.sample(self.testbed, &helped), &cluster.testbed, runs)
+            .assess(&remedy, &runs.sample(self.under_test, &helped), &cluster.under_test, runs)
             .filter(|assessment| undoes_regressions || is_for_safety || !assessment.harms())?;
         assessment.not_checked.extend((!has_own_faults_checked).then_some(Check::OwnFaults));
 
@@ -282,14 +286,14 @@ impl<'a> Task<'a> {
 
         let effort = Effort::Full { unchanged: &unchanged };
         let difference = cluster.since(&self.original(), effort, self, runs.runner);
-        let is_whole = is_complete && difference.is_complete && self.testbed.only.is_empty();
+        let is_whole = is_complete && difference.is_complete && self.under_test.only.is_empty();
         assessment.not_checked.extend((!is_whole).then_some(Check::WholeTable));
 
-        let testbed_for_cures = cluster.testbed_for_cures(self);
-        let mut testbed = cluster.testbed;
-        let gravest = verdict_of_table(&testbed, &rows, self.excuses);
+        let cluster_for_cures = cluster.cluster_for_cures(self);
+        let mut under_test = cluster.under_test;
+        let gravest = verdict_of_table(&under_test, &rows, self.excuses);
         let achievement = Achievement {
-            verdicts: [verdict_of_table(self.testbed, self.rows, self.excuses), gravest],
+            verdicts: [verdict_of_table(self.under_test, self.rows, self.excuses), gravest],
             undoes_regressions,
             fails_less: assessment.passes_more() || !cured.is_empty(),
             serves_better: assessment.helps(),
@@ -300,12 +304,13 @@ impl<'a> Task<'a> {
 
         // A failure that was too rare to see it go may still be there. And any witness may get ahead.
         let may_fail_rarely =
-            !assessment.passes_more() || testbed.plan.cluster.overrides.values().any(|node| node.witness);
+            !assessment.passes_more() || under_test.plan.cluster.overrides.values().any(|node| node.witness);
 
-        testbed.text = with_current_comments(&testbed.text, &self.testbed.scenario, &testbed.scenario);
+        under_test.text =
+            with_current_comments(&under_test.text, &self.under_test.scenario, &under_test.scenario);
         let verdict = is_complete.then_some(gravest);
         Some(RemedyPlan {
-            diff: text::diff(&self.testbed.text, &testbed.text),
+            diff: text::diff(&self.under_test.text, &under_test.text),
             file: None,
             passes: verdict == Some(RunVerdict::Pass)
                 && assessment.meets_goal == Some(true)
@@ -322,8 +327,8 @@ impl<'a> Task<'a> {
             rows,
             best_known_rows,
             unchanged,
-            testbed,
-            testbed_for_cures,
+            under_test,
+            cluster_for_cures,
         })
     }
 
@@ -339,7 +344,7 @@ impl<'a> Task<'a> {
         self,
         remedy: &Remedy,
         sample: &Sample<'_>,
-        variant: &Testbed,
+        variant: &ClusterUnderTest,
         runs: &Runs<'_>,
     ) -> Option<Assessment> {
         let first = self.trials.unwrap_or(sample.size(2 * FRESH_SEEDS));
@@ -347,7 +352,7 @@ impl<'a> Task<'a> {
             runs.whole_pairs(sample, variant, numbers)
         })?;
 
-        let original = &sample.testbed.scenario;
+        let original = &sample.under_test.scenario;
         let mut assessment =
             Assessor::new(original, Stalls::of(original, None), runs.runner).assess(remedy, Some(&evidence));
         assessment.not_checked.retain(|check| *check != Check::OtherFaults);
@@ -357,7 +362,7 @@ impl<'a> Task<'a> {
     /// Adds to a remedy's cost what the user's file then misses with its own faults. `None` if that is
     /// unknown.
     fn check_own_faults(self, remedy: &mut Remedy, runner: &Runner) -> Option<()> {
-        let Testbed { scenario, schedule, own_faults, .. } = self.testbed;
+        let ClusterUnderTest { scenario, schedule, own_faults, .. } = self.under_test;
         if *own_faults > 0 {
             let is_affordable =
                 scenario.duration.nanos() / LONGEST_OWN_RUN <= schedule.end_of_sample().nanos();
@@ -369,14 +374,19 @@ impl<'a> Task<'a> {
     }
 
     /// The feature that the implementation lacks, if Squall's Raft needs it for the same rows.
-    fn missing_feature(self, testbed: &Testbed, rows: &[Row], runs: &Runs<'_>) -> Option<Assessment> {
-        let (from, features) = missing_features(&testbed.scenario);
-        let weak: Vec<&Row> = rows.iter().filter(|row| is_curable(row, testbed)).collect();
+    fn missing_feature(
+        self,
+        under_test: &ClusterUnderTest,
+        rows: &[Row],
+        runs: &Runs<'_>,
+    ) -> Option<Assessment> {
+        let (from, features) = missing_features(&under_test.scenario);
+        let weak: Vec<&Row> = rows.iter().filter(|row| is_curable(row, under_test)).collect();
         if features.is_empty() || weak.is_empty() {
             return None;
         }
 
-        let stand_in = testbed.variant(&testbed.text, Implementation::Squall)?;
+        let stand_in = under_test.variant(&under_test.text, Implementation::Squall)?;
         let candidates =
             features.into_iter().filter_map(|remedy| FileChange::new(&from, remedy).tried_on(&stand_in));
         let screening = Screening::new(&Vec::from_iter(candidates), &stand_in, &weak, runs)?;
@@ -385,7 +395,7 @@ impl<'a> Task<'a> {
 
         let sample = runs.sample_of_tests(&stand_in, step.tests);
         let mut assessment =
-            self.assess(&step.candidate.change.remedy, &sample, &step.candidate.testbed, runs)?;
+            self.assess(&step.candidate.change.remedy, &sample, &step.candidate.under_test, runs)?;
         assessment.not_checked.extend([Check::WholeTable, Check::OwnImplementation]);
         assessment.helps().then_some(assessment)
     }

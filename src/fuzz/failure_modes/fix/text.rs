@@ -70,7 +70,10 @@ impl RemedyPlan {
         self.add_rows(before, page, most);
 
         if let Some(row) = self.rows.iter().find(|row| is_unsafe(row)) {
-            page.paragraph(&format!("Still in {}: {}.", row.id, row.failure_with_advice(&self.testbed)), BAD);
+            page.paragraph(
+                &format!("Still in {}: {}.", row.id, row.failure_with_advice(&self.under_test)),
+                BAD,
+            );
         }
 
         self.lost_guarantees.iter().for_each(|lost| page.paragraph(&format!("{lost}."), BAD));

@@ -19,7 +19,7 @@ use squall_language::{adapters, scenario};
 
 /// The user's cluster, clients and goal, set up to meet drawn faults.
 #[derive(Clone)]
-pub struct Testbed {
+pub struct ClusterUnderTest {
     /// The user's scenario, and its text.
     pub scenario: Plan,
     pub text: String,
@@ -86,7 +86,7 @@ impl Test {
     }
 }
 
-impl Testbed {
+impl ClusterUnderTest {
     /// Takes a scenario, and its text for the changes that a plan proposes.
     pub fn new(original: &Plan, text: &str, recover_within: Option<Duration>) -> Self {
         let goal = Goal::new(original);
@@ -116,7 +116,7 @@ impl Testbed {
         let hosts = original.groups().iter().filter(keeps_links).filter_map(|group| group.beside);
         plan.change_clients(|clients| clients.own_links = clients.own_links.union(hosts.collect()));
 
-        let mut testbed = Self {
+        let mut under_test = Self {
             is_shuffled: plan.groups().len() > 1 || plan.cluster.first_leader.is_some(),
             own_faults: original.actions().count() - plan.actions().count(),
             plan,
@@ -132,11 +132,11 @@ impl Testbed {
             not_tested: Vec::new(),
             text: text.into(),
         };
-        testbed.add_tests();
-        testbed
+        under_test.add_tests();
+        under_test
     }
 
-    /// The testbed of another text, with the options of this one; none if the text is not valid.
+    /// The cluster of another text, with the options of this one; none if the text is not valid.
     pub fn variant(&self, text: &str, implementation: Implementation) -> Option<Self> {
         let (plan, _) = scenario::read_for(text, Some(implementation)).ok()?;
         let variant = Self::new(&Plan { events: self.plan.events, ..plan }, text, self.recover_within);

@@ -5,7 +5,7 @@
 use super::change::{Candidate, FileChange};
 use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::propose::measures::{Kind, LOG_CHECK};
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::ClusterUnderTest;
 use squall_language::scenario::Edit;
 
 /// The settings that an operator chooses freely, by the beginnings of their paths. How long clients wait is
@@ -49,41 +49,41 @@ const DEFECTS: [(&str, &str); 4] = [
 ];
 
 /// Each of these edits towards the baseline, and then all together.
-pub(super) fn to_baseline(edits: &[Edit], testbed: &Testbed) -> Vec<Candidate> {
+pub(super) fn to_baseline(edits: &[Edit], under_test: &ClusterUnderTest) -> Vec<Candidate> {
     let choices = edits.chunks(1).chain((edits.len() > 1).then_some(edits));
-    choices.filter_map(|edits| undoing(edits, testbed)).collect()
+    choices.filter_map(|edits| undoing(edits, under_test)).collect()
 }
 
 /// These edits towards the baseline, as one change.
-pub(super) fn undoing(edits: &[Edit], testbed: &Testbed) -> Option<Candidate> {
+pub(super) fn undoing(edits: &[Edit], under_test: &ClusterUnderTest) -> Option<Candidate> {
     let fields = Vec::from_iter(edits.iter().map(|edit| format!("`{}`", edit.field())));
     let cost = edits
         .iter()
         .fold(Cost::default(), |cost, _| cost.and(Burden::Slight, "you give up the benefit of your change"));
     let name = format!("{} as in the baseline", fields.join(", "));
-    FileChange::of_text(edits, Kind::Undo, name, cost, testbed).tried_on(testbed)
+    FileChange::of_text(edits, Kind::Undo, name, cost, under_test).tried_on(under_test)
 }
 
 /// Removes the bug that the file plants, if it does.
-pub(super) fn without_planted_bug(testbed: &Testbed) -> Option<Candidate> {
-    let removal = Edit::removals(&testbed.text).into_iter().find(|edit| edit.field() == "cluster.bug")?;
+pub(super) fn without_planted_bug(under_test: &ClusterUnderTest) -> Option<Candidate> {
+    let removal = Edit::removals(&under_test.text).into_iter().find(|edit| edit.field() == "cluster.bug")?;
     let cost = Cost::new(Burden::Repair, "a version of the implementation without that bug");
-    FileChange::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, testbed)
-        .tried_on(testbed)
+    FileChange::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, under_test)
+        .tried_on(under_test)
 }
 
 /// Lets votes depend on logs again, if the file has turned that off.
-pub(super) fn with_log_check(testbed: &Testbed) -> Option<Candidate> {
+pub(super) fn with_log_check(under_test: &ClusterUnderTest) -> Option<Candidate> {
     let is_setting = |edit: &Edit| edit.field() == "cluster.raft.vote_ignores_logs";
-    let removal = Edit::removals(&testbed.text).into_iter().find(is_setting)?;
+    let removal = Edit::removals(&under_test.text).into_iter().find(is_setting)?;
     let cost = Cost::new(Burden::Slight, LOG_CHECK.1);
-    let change = FileChange::of_text(&[removal], Kind::Setting, LOG_CHECK.0.into(), cost, testbed);
-    change.tried_on(testbed).filter(|_| testbed.plan.cluster.raft.quirks.vote_ignores_logs)
+    let change = FileChange::of_text(&[removal], Kind::Setting, LOG_CHECK.0.into(), cost, under_test);
+    change.tried_on(under_test).filter(|_| under_test.plan.cluster.raft.quirks.vote_ignores_logs)
 }
 
 /// Removes each tuning and each defect that the file states.
-pub(super) fn to_defaults(testbed: &Testbed) -> Vec<Candidate> {
-    let removals = Edit::removals(&testbed.text);
+pub(super) fn to_defaults(under_test: &ClusterUnderTest) -> Vec<Candidate> {
+    let removals = Edit::removals(&under_test.text);
     let remove = |edit: &Edit| {
         let field = edit.field();
         let last = field.rsplit('.').next()?;
@@ -102,7 +102,7 @@ pub(super) fn to_defaults(testbed: &Testbed) -> Vec<Candidate> {
         } else {
             (Kind::Setting, format!("the default for `{field}`"))
         };
-        FileChange::of_text(std::slice::from_ref(edit), kind, name, cost, testbed).tried_on(testbed)
+        FileChange::of_text(std::slice::from_ref(edit), kind, name, cost, under_test).tried_on(under_test)
     };
     removals.iter().filter_map(remove).collect()
 }

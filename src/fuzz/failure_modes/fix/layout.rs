@@ -6,49 +6,53 @@ use crate::explain::remedy::propose::placement::without_witnesses;
 use crate::explain::remedy::{Measure, Remedy};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::{Excuses, Testbed, fails_by_layout};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, fails_by_layout};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 
 /// A changed cluster, and the changes that lead to it.
 pub(super) struct Rebuilt {
-    pub(super) testbed: Testbed,
+    pub(super) under_test: ClusterUnderTest,
     pub(super) remedies: Vec<Remedy>,
 }
 
 /// `None` if the layout has no weakness but the known ones, or if nothing removes it.
-pub(super) fn rebuilt(testbed: &Testbed, excuses: &Excuses, untried: &mut Vec<Untried>) -> Option<Rebuilt> {
-    let is_sound = |testbed: &Testbed| !fails_by_layout(testbed, excuses);
-    if is_sound(testbed) {
+pub(super) fn rebuilt(
+    under_test: &ClusterUnderTest,
+    excuses: &Excuses,
+    untried: &mut Vec<Untried>,
+) -> Option<Rebuilt> {
+    let is_sound = |under_test: &ClusterUnderTest| !fails_by_layout(under_test, excuses);
+    if is_sound(under_test) {
         return None;
     }
 
-    let mut rebuilt = Rebuilt { testbed: testbed.clone(), remedies: Vec::new() };
-    if let Some(remedy) = with_odd_voters(&testbed.scenario) {
+    let mut rebuilt = Rebuilt { under_test: under_test.clone(), remedies: Vec::new() };
+    if let Some(remedy) = with_odd_voters(&under_test.scenario) {
         rebuilt.apply(remedy, untried)?;
     }
-    rebuilt.spread(testbed)?;
-    if !is_sound(&rebuilt.testbed) {
-        rebuilt.apply(without_witnesses(&rebuilt.testbed.scenario)?, untried)?;
+    rebuilt.spread(under_test)?;
+    if !is_sound(&rebuilt.under_test) {
+        rebuilt.apply(without_witnesses(&rebuilt.under_test.scenario)?, untried)?;
     }
-    is_sound(&rebuilt.testbed).then_some(rebuilt)
+    is_sound(&rebuilt.under_test).then_some(rebuilt)
 }
 
 impl Rebuilt {
     fn apply(&mut self, remedy: Remedy, untried: &mut Vec<Untried>) -> Option<()> {
-        let change = FileChange::new(&self.testbed.scenario, remedy.clone());
-        untried.extend(change.obstacle(&self.testbed));
-        self.testbed = change.applied_to(&self.testbed)?;
+        let change = FileChange::new(&self.under_test.scenario, remedy.clone());
+        untried.extend(change.obstacle(&self.under_test));
+        self.under_test = change.applied_to(&self.under_test)?;
         self.remedies.push(remedy);
         Some(())
     }
 
     /// Gives new voters a site, and moves those of the `original` that are too many at theirs.
-    fn spread(&mut self, original: &Testbed) -> Option<()> {
+    fn spread(&mut self, original: &ClusterUnderTest) -> Option<()> {
         let old = &original.scenario.network.sites;
-        let new = original.layout.spread(self.testbed.plan.cluster.members().voters);
-        let text = scenario::with_sites(&self.testbed.text, &new)?;
-        self.testbed = self.testbed.variant(&text, original.plan.cluster.implementation)?;
+        let new = original.layout.spread(self.under_test.plan.cluster.members().voters);
+        let text = scenario::with_sites(&self.under_test.text, &new)?;
+        self.under_test = self.under_test.variant(&text, original.plan.cluster.implementation)?;
 
         for (site, nodes) in new {
             let known = old.iter().find(|known| known.name == site);
@@ -64,7 +68,7 @@ impl Rebuilt {
                     "one more site, assumed to be as far away as your farthest".into(),
                 ),
             };
-            let measure = Measure { name, plan: self.testbed.scenario.clone() };
+            let measure = Measure { name, plan: self.under_test.scenario.clone() };
             self.remedies.push(Remedy { cost: Cost::new(Burden::Hardware, cost), ..Remedy::new(measure) });
         }
         Some(())

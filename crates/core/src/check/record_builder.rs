@@ -1,8 +1,8 @@
 //! Hand-written sequences of records, for tests.
 //!
 //! A script boots its nodes at time 0. It keeps a log for each node, and what of it was flushed, so that
-//! hashes and recovered state come out as a host would record them. [`Script::record`] writes what no host
-//! would do.
+//! hashes and recovered state come out as a host would record them. [`RecordBuilder::record`] writes what no
+//! host would do.
 
 use super::{Check, Checkers, Property, Verdict};
 use crate::ids::{
@@ -19,7 +19,7 @@ const PROMISES_NOTHING: u8 = 9;
 
 /// The records written, and the state needed to write the next ones.
 #[derive(Clone, Debug)]
-pub struct Script {
+pub struct RecordBuilder {
     voters: u32,
     records: Vec<Record>,
     now: Time,
@@ -45,7 +45,7 @@ struct Stored {
     log: Vec<(Term, u64)>,
 }
 
-impl Script {
+impl RecordBuilder {
     /// A cluster of `voters` voters, all booted at time 0.
     pub fn of(voters: u32) -> Self {
         let nodes = vec![Actor::default(); voters as usize];

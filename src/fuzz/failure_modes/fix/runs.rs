@@ -4,7 +4,7 @@
 
 use crate::experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_core::time::Time;
-use squall_fuzzer::failure_modes::{Row, Schedule, Testbed, judge_drawn};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, Schedule, judge_drawn};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{NOTICEABLE_WAIT, RunVerdict};
 use std::cell::Cell;
@@ -19,7 +19,7 @@ const ROUNDS_OF_SAMPLE: u64 = 1 << 16;
 pub(super) struct Runs<'a> {
     pub(super) runner: &'a Runner,
     /// The user's own cluster.
-    original: &'a Testbed,
+    original: &'a ClusterUnderTest,
     next_round: Rc<Cell<u64>>,
     /// The mildest verdict that counts as a failure.
     failure: RunVerdict,
@@ -27,7 +27,7 @@ pub(super) struct Runs<'a> {
 
 /// An endless row of runs, numbered from 0, that take some tests of a table in turn.
 pub(super) struct Sample<'a> {
-    pub(super) testbed: &'a Testbed,
+    pub(super) under_test: &'a ClusterUnderTest,
     pub(super) tests: Vec<u64>,
     first_round: u64,
 }
@@ -49,13 +49,13 @@ impl Sample<'_> {
     }
 
     fn seed(&self, number: u64) -> u64 {
-        (self.first_round + number / self.tests.len() as u64) * self.testbed.seeds_per_round()
+        (self.first_round + number / self.tests.len() as u64) * self.under_test.seeds_per_round()
             + self.test(number)
     }
 }
 
 impl<'a> Runs<'a> {
-    pub(super) fn new(original: &'a Testbed, runner: &'a Runner) -> Self {
+    pub(super) fn new(original: &'a ClusterUnderTest, runner: &'a Runner) -> Self {
         Self { runner, original, next_round: Rc::new(FIRST_ROUND.into()), failure: RunVerdict::Expectation }
     }
 
@@ -70,15 +70,19 @@ impl<'a> Runs<'a> {
     }
 
     /// Fresh seeds for these rows. The file as it is written has no test, so for it alone they have no fault.
-    pub(super) fn sample<'s>(&self, testbed: &'s Testbed, rows: &[&Row]) -> Sample<'s> {
-        let tests = Vec::from_iter(rows.iter().flat_map(|row| testbed.tests_of(row.id)));
-        self.sample_of_tests(testbed, if tests.is_empty() { vec![0] } else { tests })
+    pub(super) fn sample<'s>(&self, under_test: &'s ClusterUnderTest, rows: &[&Row]) -> Sample<'s> {
+        let tests = Vec::from_iter(rows.iter().flat_map(|row| under_test.tests_of(row.id)));
+        self.sample_of_tests(under_test, if tests.is_empty() { vec![0] } else { tests })
     }
 
-    pub(super) fn sample_of_tests<'s>(&self, testbed: &'s Testbed, tests: Vec<u64>) -> Sample<'s> {
+    pub(super) fn sample_of_tests<'s>(
+        &self,
+        under_test: &'s ClusterUnderTest,
+        tests: Vec<u64>,
+    ) -> Sample<'s> {
         assert!(!tests.is_empty(), "each row has a test");
         Sample {
-            testbed,
+            under_test,
             tests,
             first_round: self.next_round.replace(self.next_round.get() + ROUNDS_OF_SAMPLE),
         }
@@ -90,24 +94,34 @@ impl<'a> Runs<'a> {
         &self,
         trials: &mut Trials,
         sample: &Sample<'_>,
-        variant: &Testbed,
+        variant: &ClusterUnderTest,
         count: u64,
     ) -> Option<()> {
         let seeds: Vec<u64> = (trials.seeds()..count).map(|number| sample.seed(number)).collect();
-        trials.0.extend(self.of_seeds(&seeds, sample.testbed, variant)?.0);
+        trials.0.extend(self.of_seeds(&seeds, sample.under_test, variant)?.0);
         Some(())
     }
 
     /// The first `count` runs of a sample, likewise.
-    pub(super) fn first(&self, count: u64, sample: &Sample<'_>, variant: &Testbed) -> Option<Trials> {
+    pub(super) fn first(
+        &self,
+        count: u64,
+        sample: &Sample<'_>,
+        variant: &ClusterUnderTest,
+    ) -> Option<Trials> {
         let mut trials = Trials::default();
         self.extend(&mut trials, sample, variant, count).map(|()| trials)
     }
 
-    /// The runs of a `variant` with these seeds of a testbed's table, likewise.
-    pub(super) fn of_seeds(&self, seeds: &[u64], testbed: &Testbed, variant: &Testbed) -> Option<Trials> {
-        let schedule = self.original.schedule_for_variant(testbed.schedule.covering(variant.schedule));
-        let trials = self.trials(seeds, testbed, variant, schedule, Time::ZERO)?;
+    /// The runs of a `variant` with these seeds of a cluster's table, likewise.
+    pub(super) fn of_seeds(
+        &self,
+        seeds: &[u64],
+        under_test: &ClusterUnderTest,
+        variant: &ClusterUnderTest,
+    ) -> Option<Trials> {
+        let schedule = self.original.schedule_for_variant(under_test.schedule.covering(variant.schedule));
+        let trials = self.trials(seeds, under_test, variant, schedule, Time::ZERO)?;
         Some(trials.measured_by(Some(Yardstick { late_after_ns: Some(NOTICEABLE_WAIT.nanos()) })))
     }
 
@@ -115,15 +129,15 @@ impl<'a> Runs<'a> {
     pub(super) fn whole_pairs(
         &self,
         sample: &Sample<'_>,
-        variant: &Testbed,
+        variant: &ClusterUnderTest,
         numbers: Range<u64>,
     ) -> Option<[Trials; 2]> {
         let seeds = Vec::from_iter(numbers.map(|number| sample.seed(number)));
-        let schedule = sample.testbed.schedule_for_variant(variant.schedule);
+        let schedule = sample.under_test.schedule_for_variant(variant.schedule);
         let runs_of =
-            |cluster| self.trials(&seeds, sample.testbed, cluster, schedule, schedule.end_of_sample());
+            |cluster| self.trials(&seeds, sample.under_test, cluster, schedule, schedule.end_of_sample());
 
-        let mut sides = [runs_of(sample.testbed)?, runs_of(variant)?];
+        let mut sides = [runs_of(sample.under_test)?, runs_of(variant)?];
         Yardstick::align(&mut sides);
         Some(sides)
     }
@@ -131,14 +145,14 @@ impl<'a> Runs<'a> {
     fn trials(
         &self,
         seeds: &[u64],
-        testbed: &Testbed,
-        variant: &Testbed,
+        under_test: &ClusterUnderTest,
+        variant: &ClusterUnderTest,
         schedule: Schedule,
         earliest_end: Time,
     ) -> Option<Trials> {
         let run = |index: u64| {
             let [original, drawn] =
-                [testbed, variant].map(|one| testbed.draw_for(one, seeds[index as usize], schedule));
+                [under_test, variant].map(|one| under_test.draw_for(one, seeds[index as usize], schedule));
             let (report, judges) = judge_drawn(&drawn, earliest_end);
             trial_of_variant(&original.plan, &drawn.plan, &report, &judges)
         };

@@ -14,7 +14,7 @@ use squall_language::scenario::Edit;
 pub(super) fn undone(task: Task<'_>, runner: &Runner) -> Option<Rebuilt> {
     let mut needed = edits_to_undo(task);
     let with = |edits: &[Edit]| {
-        let mut cluster = TestedVariant::new(undoing(edits, task.testbed)?.testbed);
+        let mut cluster = TestedVariant::new(undoing(edits, task.under_test)?.under_test);
         cluster.extend(task, runner).map(|_| cluster)
     };
 
@@ -31,14 +31,14 @@ pub(super) fn undone(task: Task<'_>, runner: &Runner) -> Option<Rebuilt> {
             needed = others;
         }
     }
-    let candidate = undoing(&needed, task.testbed)?;
-    Some(Rebuilt { testbed: candidate.testbed, remedies: vec![candidate.change.remedy] })
+    let candidate = undoing(&needed, task.under_test)?;
+    Some(Rebuilt { under_test: candidate.under_test, remedies: vec![candidate.change.remedy] })
 }
 
 /// The edits that lead back to the settings of the baseline; none if the gate has passed.
 pub(super) fn edits_to_undo(task: Task<'_>) -> Vec<Edit> {
     let failed = task.baseline.filter(|baseline| baseline.difference.regressed);
     failed
-        .and_then(|baseline| Some(Edit::towards(&task.testbed.text, baseline.text.as_ref()?)))
+        .and_then(|baseline| Some(Edit::towards(&task.under_test.text, baseline.text.as_ref()?)))
         .unwrap_or_default()
 }

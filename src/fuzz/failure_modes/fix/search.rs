@@ -10,7 +10,7 @@ use super::layout::{Rebuilt, rebuilt};
 use super::reversals::{with_log_check, without_planted_bug};
 use super::room::{defences, roomiest, wider_timeouts};
 use super::runs::Runs;
-use super::screening::{Step, is_too_rare_to_screen};
+use super::screening::{ProvedChange, is_too_rare_to_screen};
 use super::stable_limit::StableLimit;
 use super::step::StepRuns;
 use super::tested::TestedVariant;
@@ -21,7 +21,7 @@ use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 8;
@@ -42,7 +42,7 @@ pub(super) struct Draft {
 /// A change, with the tests and the number of runs that have shown its gain for some cluster.
 struct Proved {
     change: FileChange,
-    testbed: Testbed,
+    under_test: ClusterUnderTest,
     tests: Vec<u64>,
     runs: u64,
 }
@@ -50,25 +50,25 @@ struct Proved {
 impl Draft {
     fn new(task: Task<'_>, runs: &Runs<'_>) -> Self {
         let mut start = undone(task, runs.runner)
-            .unwrap_or_else(|| Rebuilt { testbed: task.testbed.clone(), remedies: Vec::new() });
+            .unwrap_or_else(|| Rebuilt { under_test: task.under_test.clone(), remedies: Vec::new() });
         for repair in [without_planted_bug, with_log_check] {
-            if let Some(Candidate { change, testbed }) =
-                repair(&start.testbed).filter(|_| task.fails_with_broken_raft())
+            if let Some(Candidate { change, under_test }) =
+                repair(&start.under_test).filter(|_| task.fails_with_broken_raft())
             {
-                start.testbed = testbed;
+                start.under_test = under_test;
                 start.remedies.push(change.remedy);
             }
         }
         let mut untried = Vec::new();
-        if let Some(layout) = rebuilt(&start.testbed, task.excuses, &mut untried) {
-            start.testbed = layout.testbed;
+        if let Some(layout) = rebuilt(&start.under_test, task.excuses, &mut untried) {
+            start.under_test = layout.under_test;
             start.remedies.extend(layout.remedies);
         }
 
         let cluster = if start.remedies.is_empty() {
             task.original()
         } else {
-            TestedVariant::new(start.testbed.clone())
+            TestedVariant::new(start.under_test.clone())
         };
         Self { start, changes: Vec::new(), cluster, untried }
     }
@@ -83,7 +83,7 @@ impl Draft {
         while steps < MOST_STEPS && runs.runner.budget.left() > 0 && !runs.runner.is_stopped() {
             let rows = draft.cluster.rows(task);
             let is_open = |row: &&Row| {
-                is_curable(row, &draft.cluster.testbed)
+                is_curable(row, &draft.cluster.under_test)
                     && !row.id.is_about_layout()
                     && !hopeless.contains(&row.id)
             };
@@ -93,7 +93,7 @@ impl Draft {
             }
 
             let (failing, are_leftovers) = most_urgent(open, failures(task.rows) - failures(&rows));
-            let is_too_rare = |row: &&&Row| is_too_rare_to_screen(row, &draft.cluster.testbed, runs);
+            let is_too_rare = |row: &&&Row| is_too_rare_to_screen(row, &draft.cluster.under_test, runs);
             if are_leftovers && let Some(rare) = failing.iter().find(is_too_rare) {
                 hopeless.push(rare.id);
                 continue;
@@ -111,7 +111,7 @@ impl Draft {
             }
 
             let mut candidates =
-                candidates(&failing, &edits_to_undo(task), &draft.cluster.testbed, &mut draft.untried);
+                candidates(&failing, &edits_to_undo(task), &draft.cluster.under_test, &mut draft.untried);
             candidates.retain(|candidate| draft.is_consistent_with(candidate));
             let is_for_safety = failing.iter().copied().any(is_unsafe);
             let choice = Choice {
@@ -148,15 +148,16 @@ impl Draft {
                 self.cluster.complete(task, runs.runner);
             }
             let rows = self.cluster.rows(task);
-            if StableLimit::new(&self.cluster.testbed, &rows).is_none() {
+            if StableLimit::new(&self.cluster.under_test, &rows).is_none() {
                 return;
             }
 
-            let better = roomiest(candidates(&self.cluster.testbed, &rows), &self.cluster, task, runs.runner);
+            let better =
+                roomiest(candidates(&self.cluster.under_test, &rows), &self.cluster, task, runs.runner);
             if let Some((cluster, candidate)) = better {
                 let tight = Vec::from_iter(rows.iter().filter(|row| row.fails_the_table() || row.near_limit));
-                let tests = runs.sample(&self.cluster.testbed, &tight).tests;
-                self.add(Step { candidate, tests, runs: FRESH_SEEDS }, cluster);
+                let tests = runs.sample(&self.cluster.under_test, &tight).tests;
+                self.add(ProvedChange { candidate, tests, runs: FRESH_SEEDS }, cluster);
             }
         }
     }
@@ -166,9 +167,9 @@ impl Draft {
     pub(super) fn remedy(&self) -> Remedy {
         let changes = self.changes.iter().map(|proved| &proved.change);
         let others = changes.filter(|change| change.remedy.kind.is_other_setting());
-        let with_others = self.with(others.clone()).unwrap_or_else(|| self.start.testbed.clone());
+        let with_others = self.with(others.clone()).unwrap_or_else(|| self.start.under_test.clone());
 
-        let planned = &self.cluster.testbed.scenario;
+        let planned = &self.cluster.under_test.scenario;
         let of_raft = single_changes(&with_others.scenario, planned);
         let mut remedies = Vec::from_iter(of_raft.iter().chain(others.map(|change| &change.remedy)));
         remedies.sort_by_key(|remedy| remedy.precedence());
@@ -177,8 +178,9 @@ impl Draft {
 
     /// Whether any of its changes was made for this row.
     pub(super) fn is_for(&self, row: RowId) -> bool {
-        let helps =
-            |Proved { testbed, tests, .. }: &Proved| tests.iter().any(|test| testbed.row_of(*test) == row);
+        let helps = |Proved { under_test, tests, .. }: &Proved| {
+            tests.iter().any(|test| under_test.row_of(*test) == row)
+        };
         self.changes.iter().any(helps) || row.is_about_layout() && !self.start.remedies.is_empty()
     }
 
@@ -191,34 +193,38 @@ impl Draft {
     }
 
     /// The cluster of the start with only these changes.
-    fn with<'a>(&self, mut changes: impl Iterator<Item = &'a FileChange>) -> Option<Testbed> {
-        changes.try_fold(self.start.testbed.clone(), |testbed, change| change.applied_to(&testbed))
+    fn with<'a>(&self, mut changes: impl Iterator<Item = &'a FileChange>) -> Option<ClusterUnderTest> {
+        changes.try_fold(self.start.under_test.clone(), |under_test, change| change.applied_to(&under_test))
     }
 
     /// Whether a candidate keeps the timers within reach, and all other changes as they are.
-    fn is_consistent_with(&self, Candidate { testbed, .. }: &Candidate) -> bool {
-        let [old, new] = [&self.start.testbed, testbed].map(|one| Setting::of(&one.plan));
+    fn is_consistent_with(&self, Candidate { under_test, .. }: &Candidate) -> bool {
+        let [old, new] = [&self.start.under_test, under_test].map(|one| Setting::of(&one.plan));
         let is_near =
             |old: Duration, new: Duration| old.max(new).nanos() / REACH_OF_TIMERS <= old.min(new).nanos();
-        let has_new_timers = Setting::of(&self.cluster.testbed.plan) != old;
+        let has_new_timers = Setting::of(&self.cluster.under_test.plan) != old;
         let is_kept = |Proved { change, .. }: &Proved| {
             change.remedy.kind == Kind::Timers
-                || change.applied_to(testbed).is_some_and(|again| again.scenario == testbed.scenario)
+                || change.applied_to(under_test).is_some_and(|again| again.scenario == under_test.scenario)
         };
 
-        let is_second_change = has_new_timers && Setting::of(&self.cluster.testbed.plan) != new;
+        let is_second_change = has_new_timers && Setting::of(&self.cluster.under_test.plan) != new;
         (!is_second_change || is_near(old.least, new.least) && is_near(old.heartbeat, new.heartbeat))
             && self.changes.iter().all(is_kept)
     }
 
     /// Adds the change of a step. Returns the number of its parts.
-    fn add(&mut self, Step { candidate, tests, runs }: Step, cluster: TestedVariant) -> usize {
-        let before = std::mem::replace(&mut self.cluster, cluster).testbed;
+    fn add(
+        &mut self,
+        ProvedChange { candidate, tests, runs }: ProvedChange,
+        cluster: TestedVariant,
+    ) -> usize {
+        let before = std::mem::replace(&mut self.cluster, cluster).under_test;
         let parts = candidate.change.parts();
         let count = parts.len();
         self.changes.extend(parts.into_iter().map(|change| Proved {
             change,
-            testbed: before.clone(),
+            under_test: before.clone(),
             tests: tests.clone(),
             runs,
         }));
@@ -226,7 +232,7 @@ impl Draft {
     }
 
     /// Adds the change of a step, and drops those that are then needless.
-    fn take(&mut self, step: Step, cluster: TestedVariant, runs: &Runs<'_>) {
+    fn take(&mut self, step: ProvedChange, cluster: TestedVariant, runs: &Runs<'_>) {
         let proved_alone = usize::from(self.add(step, cluster) == 1);
         for index in (0..self.changes.len() - proved_alone).rev() {
             if self.changes.len() > 1
@@ -241,18 +247,18 @@ impl Draft {
     }
 
     /// The cluster without one of the changes, if it does as well wherever that change or a later one gained.
-    fn without_needless(&self, index: usize, runs: &Runs<'_>) -> Option<Testbed> {
+    fn without_needless(&self, index: usize, runs: &Runs<'_>) -> Option<ClusterUnderTest> {
         let others = self.changes[..index].iter().chain(&self.changes[index + 1..]);
         let simpler = self.with(others.map(|other| &other.change))?;
-        if simpler.scenario == self.cluster.testbed.scenario {
+        if simpler.scenario == self.cluster.under_test.scenario {
             return Some(simpler);
         }
 
         let mut proofs: Vec<&Proved> = self.changes[index..].iter().collect();
         proofs.dedup_by_key(|proved| proved.tests.clone());
         for proved in proofs {
-            let sample = runs.sample_of_tests(&proved.testbed, proved.tests.clone());
-            let with = runs.first(proved.runs, &sample, &self.cluster.testbed)?;
+            let sample = runs.sample_of_tests(&proved.under_test, proved.tests.clone());
+            let with = runs.first(proved.runs, &sample, &self.cluster.under_test)?;
             let without = runs.first(proved.runs, &sample, &simpler)?;
 
             if is_needed(&with, &without) {
@@ -265,12 +271,12 @@ impl Draft {
 
 /// Whether a row fails, and other settings are the right answer. They would only hide a bug of the software,
 /// and nobody tunes a cluster for its cold start.
-pub(super) fn is_curable(row: &Row, testbed: &Testbed) -> bool {
-    let cluster = &testbed.plan.cluster;
+pub(super) fn is_curable(row: &Row, under_test: &ClusterUnderTest) -> bool {
+    let cluster = &under_test.plan.cluster;
     let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
     let is_by_settings = row.verdict() == RunVerdict::Expectation
         || row.verdict() == RunVerdict::Safety && is_own
-        || row.missing_defence(testbed).is_some();
+        || row.missing_defence(under_test).is_some();
 
     // A plan edits no faults. The table itself says to turn fsync on, and `explain` has the remedies for the
     // user's own faults.
@@ -278,5 +284,5 @@ pub(super) fn is_curable(row: &Row, testbed: &Testbed) -> bool {
         && is_by_settings
         && !row.is_as_written()
         && !row.fails_by_cold_start()
-        && !row.lacks_fsync(testbed)
+        && !row.lacks_fsync(under_test)
 }

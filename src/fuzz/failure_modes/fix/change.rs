@@ -12,7 +12,7 @@ use crate::explain::remedy::propose::validity::objection;
 use crate::explain::remedy::{Measure, Remedy};
 use serde::Serialize;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::{Row, Testbed};
+use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
 use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, Edit};
 
@@ -31,7 +31,7 @@ pub(super) struct FileChange {
 #[derive(Clone)]
 pub(super) struct Candidate {
     pub(super) change: FileChange,
-    pub(super) testbed: Testbed,
+    pub(super) under_test: ClusterUnderTest,
 }
 
 /// A change that may help, but that the user's file can't have.
@@ -46,9 +46,16 @@ impl FileChange {
         Self { from: from.clone(), edits: Vec::new(), remedy, is_safeguard: false }
     }
 
-    pub(super) fn of_text(edits: &[Edit], kind: Kind, name: String, cost: Cost, testbed: &Testbed) -> Self {
-        let remedy = Remedy { kind, cost, ..Remedy::new(Measure { name, plan: testbed.scenario.clone() }) };
-        Self { edits: edits.into(), ..Self::new(&testbed.scenario, remedy) }
+    pub(super) fn of_text(
+        edits: &[Edit],
+        kind: Kind,
+        name: String,
+        cost: Cost,
+        under_test: &ClusterUnderTest,
+    ) -> Self {
+        let remedy =
+            Remedy { kind, cost, ..Remedy::new(Measure { name, plan: under_test.scenario.clone() }) };
+        Self { edits: edits.into(), ..Self::new(&under_test.scenario, remedy) }
     }
 
     pub(super) fn name(&self) -> &str {
@@ -75,32 +82,32 @@ impl FileChange {
     }
 
     /// The cluster with this change; `None` if its file can't have it.
-    pub(super) fn applied_to(&self, testbed: &Testbed) -> Option<Testbed> {
+    pub(super) fn applied_to(&self, under_test: &ClusterUnderTest) -> Option<ClusterUnderTest> {
         let text = match &self.edits[..] {
-            [] => scenario::patched(&testbed.text, &self.from, &self.remedy.measure.plan)?,
-            edits => edits.iter().fold(testbed.text.clone(), |text, edit| edit.applied_to(&text)),
+            [] => scenario::patched(&under_test.text, &self.from, &self.remedy.measure.plan)?,
+            edits => edits.iter().fold(under_test.text.clone(), |text, edit| edit.applied_to(&text)),
         };
-        testbed.variant(&text, testbed.plan.cluster.implementation)
+        under_test.variant(&text, under_test.plan.cluster.implementation)
     }
 
     /// The same, but also `None` if nothing changes, if its runs are too large, or if it gets a new warning.
-    pub(super) fn tried_on(self, testbed: &Testbed) -> Option<Candidate> {
-        let variant = self.applied_to(testbed)?;
-        let is_fit = variant.scenario != testbed.scenario
+    pub(super) fn tried_on(self, under_test: &ClusterUnderTest) -> Option<Candidate> {
+        let variant = self.applied_to(under_test)?;
+        let is_fit = variant.scenario != under_test.scenario
             && scenario::runs_in_memory(&variant.plan) > 0
-            && objection(&testbed.scenario, &variant.scenario).is_none();
-        is_fit.then_some(Candidate { change: self, testbed: variant })
+            && objection(&under_test.scenario, &variant.scenario).is_none();
+        is_fit.then_some(Candidate { change: self, under_test: variant })
     }
 
     /// Why the file of a cluster can't have it; none if it can.
-    pub(super) fn obstacle(&self, testbed: &Testbed) -> Option<Untried> {
-        if self.applied_to(testbed).is_some() {
+    pub(super) fn obstacle(&self, under_test: &ClusterUnderTest) -> Option<Untried> {
+        if self.applied_to(under_test).is_some() {
             return None;
         }
 
-        let without_script = scenario::write(&testbed.plan.without_sites());
+        let without_script = scenario::write(&under_test.plan.without_sites());
         let why = match scenario::patched(&without_script, &self.from, &self.remedy.measure.plan) {
-            Some(_) if testbed.own_faults > 0 => {
+            Some(_) if under_test.own_faults > 0 => {
                 "a step in your `faults` would no longer be valid. Leave that step out"
             }
             _ => "it takes more than an edit of some fields of your file",
@@ -123,19 +130,19 @@ impl FileChange {
 pub(super) fn candidates(
     failing: &[&Row],
     undoable: &[Edit],
-    testbed: &Testbed,
+    under_test: &ClusterUnderTest,
     untried: &mut Vec<Untried>,
 ) -> Vec<Candidate> {
-    let mut proposed = standard_defences(testbed);
+    let mut proposed = standard_defences(under_test);
     if !failing.is_empty() {
-        proposed.extend(reversals::to_baseline(undoable, testbed));
-        proposed.extend(reversals::to_defaults(testbed));
-        let of_automation = automation_remedies(&testbed.scenario).into_iter();
-        let of_automation = of_automation.map(|remedy| FileChange::new(&testbed.scenario, remedy));
-        for change in of_automation.chain(proposed_for(failing, testbed)) {
-            match change.obstacle(testbed) {
+        proposed.extend(reversals::to_baseline(undoable, under_test));
+        proposed.extend(reversals::to_defaults(under_test));
+        let of_automation = automation_remedies(&under_test.scenario).into_iter();
+        let of_automation = of_automation.map(|remedy| FileChange::new(&under_test.scenario, remedy));
+        for change in of_automation.chain(proposed_for(failing, under_test)) {
+            match change.obstacle(under_test) {
                 Some(obstacle) => untried.push(obstacle),
-                None => proposed.extend(change.tried_on(testbed)),
+                None => proposed.extend(change.tried_on(under_test)),
             }
         }
     }
@@ -143,7 +150,7 @@ pub(super) fn candidates(
 
     let mut distinct: Vec<Candidate> = Vec::new();
     for candidate in proposed {
-        if distinct.iter().all(|known| known.testbed.scenario != candidate.testbed.scenario) {
+        if distinct.iter().all(|known| known.under_test.scenario != candidate.under_test.scenario) {
             distinct.push(candidate);
         }
     }
@@ -151,18 +158,18 @@ pub(super) fn candidates(
 }
 
 /// Each of the standard defences that a cluster lacks, and then all together.
-pub(super) fn standard_defences(testbed: &Testbed) -> Vec<Candidate> {
-    let options = option_remedies(&testbed.scenario)
+pub(super) fn standard_defences(under_test: &ClusterUnderTest) -> Vec<Candidate> {
+    let options = option_remedies(&under_test.scenario)
         .into_iter()
-        .map(|remedy| FileChange::new(&testbed.scenario, remedy));
-    options.filter(FileChange::is_standard_defence).filter_map(|change| change.tried_on(testbed)).collect()
+        .map(|remedy| FileChange::new(&under_test.scenario, remedy));
+    options.filter(FileChange::is_standard_defence).filter_map(|change| change.tried_on(under_test)).collect()
 }
 
 /// The changes of settings that `explain` proposes for the worst runs of these rows.
-fn proposed_for(rows: &[&Row], testbed: &Testbed) -> Vec<FileChange> {
+fn proposed_for(rows: &[&Row], under_test: &ClusterUnderTest) -> Vec<FileChange> {
     let mut changes: Vec<FileChange> = Vec::new();
     for row in rows {
-        let plan = row.beginning_of_worst_run(testbed, testbed);
+        let plan = row.beginning_of_worst_run(under_test, under_test);
         let report = Run::new(&plan).one_of_many().judge().report();
         let safeguards = if is_unsafe(row) { safeguard_remedies(&plan, &report) } else { Vec::new() };
 
