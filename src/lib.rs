@@ -115,6 +115,9 @@
 #[cfg(feature = "program")]
 use squall_workspace_hack as _;
 
+#[cfg(any(feature = "raft-rs", feature = "omnipaxos"))]
+mod adapters;
+
 // The program. ARCHITECTURE.md has the map.
 #[cfg(feature = "program")]
 pub mod cli;

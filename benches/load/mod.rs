@@ -1,6 +1,8 @@
 //! The loads of the benchmarks, for any observer.
 #![allow(dead_code, unreachable_pub, reason = "each user needs its part")]
 
+// It registers the adapters whose features are on.
+use squall as _;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::rpc::store::encode_operation;
 use squall_core::time::Duration;

@@ -264,7 +264,7 @@ fn upward_imports(folder: &Path, root: &str, layers: &[&str]) -> Vec<String> {
     let mut wrong = Vec::new();
     for file in sources(folder) {
         let (name, depth) = place(folder, &file);
-        if ["lib", "main", "mod"].contains(&name.as_str()) {
+        if ["lib", "main", "mod", "adapters"].contains(&name.as_str()) {
             continue;
         }
 

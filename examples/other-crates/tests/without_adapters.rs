@@ -1,4 +1,4 @@
-//! Squall's own tests always have the adapters for raft-rs and OmniPaxos. This crate does not ask for them.
+//! This crate does not ask for the adapters of raft-rs and OmniPaxos.
 
 #[test]
 fn a_missing_adapter_is_reported_with_its_feature() {

@@ -28,12 +28,27 @@ use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::Software;
 
+/// The adapter for a library that scenarios know by name.
+///
+/// The crate `squall` registers one for each of its features, so a feature rebuilds no crate below it. It
+/// does that at link time, because users of the library call no `main` of ours.
+pub struct Adapter {
+    /// The name in scenarios.
+    pub implementation: Implementation,
+    /// The library, behind the interface of all implementations.
+    pub software: SharedSoftware,
+}
+
+inventory::collect!(Adapter);
+
 /// The software of an implementation; none if this build has no adapter for it.
 pub fn software(implementation: Implementation) -> Option<&'static dyn Software> {
     match implementation {
         Implementation::Squall => Some(&RaftSoftware),
-        Implementation::RaftRs => raft_rs(),
-        Implementation::OmniPaxos => omni_paxos(),
+        Implementation::RaftRs | Implementation::OmniPaxos => {
+            let mut adapters = inventory::iter::<Adapter>.into_iter();
+            Some(adapters.find(|adapter| adapter.implementation == implementation)?.software)
+        }
         Implementation::Guest(guest) => {
             let own = handed_in(implementation).or_else(|| registry::software(guest.name).ok())?;
             Some(own)
@@ -87,18 +102,4 @@ pub fn kind_name(kind: u8) -> &'static str {
     let guests = registry::all().into_iter().map(|own| own.kind_name(kind));
     let mut names = guests.chain(all.map(|software| software.kind_name(kind)));
     names.find(|name| *name != "unknown").unwrap_or("unknown")
-}
-
-fn raft_rs() -> Option<&'static dyn Software> {
-    #[cfg(feature = "raft-rs")]
-    return Some(&squall_raft_rs::RaftRsSoftware);
-    #[cfg(not(feature = "raft-rs"))]
-    return None;
-}
-
-fn omni_paxos() -> Option<&'static dyn Software> {
-    #[cfg(feature = "omnipaxos")]
-    return Some(&squall_omnipaxos::OmniPaxosSoftware);
-    #[cfg(not(feature = "omnipaxos"))]
-    return None;
 }
