@@ -124,19 +124,12 @@ pub mod cli;
 #[cfg(feature = "program")]
 mod compare;
 #[cfg(feature = "program")]
-mod experiment;
-#[cfg(feature = "program")]
-mod explain;
-#[cfg(feature = "program")]
 mod fuzz;
-#[cfg(feature = "program")]
-mod import;
-#[cfg(feature = "program")]
-mod render;
+#[cfg(all(test, feature = "program"))]
+#[path = "../tests/common/markup.rs"]
+mod markup;
 #[cfg(feature = "program")]
 mod run;
-#[cfg(feature = "program")]
-mod system;
 
 pub use squall_fuzzer::runner::{JudgedRun, Run};
 pub use squall_fuzzer::{FailureMode, FuzzReport, Fuzzer};
@@ -312,20 +305,4 @@ pub mod tokio {
 /// Squall's own Raft.
 pub mod raft {
     pub use squall_core::raft::RaftSoftware;
-}
-
-/// Parts of the program that its own tests and benchmarks need.
-#[cfg(feature = "program")]
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::fuzz::campaign::{Campaign, Sample, Shard};
-    pub use crate::render::{batch, html, json, markdown, text};
-    pub use crate::system::files::{report_when_interrupted, was_interrupted};
-
-    /// `squall gallery`.
-    pub mod gallery {
-        pub use crate::fuzz::gallery::{
-            Breaks, BugResult, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, hunt, race,
-        };
-    }
 }

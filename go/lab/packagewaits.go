@@ -1,7 +1,7 @@
 package lab
 
 // This file tells `squall explain` where the goroutines of a package's node wait. Squall asks only after the
-// run, since reading the stacks would change it. src/explain/scene/waits.rs reads the answer.
+// run, since reading the stacks would change it. crates/explain/src/scene/waits.rs reads the answer.
 
 import (
 	"cmp"

@@ -2,7 +2,6 @@
 
 use super::options::Printed;
 use super::{Failure, Output, Status, answer};
-use crate::render;
 use serde::Serialize;
 use squall_core::rpc::access::{self, ROLES, Row};
 
@@ -24,7 +23,7 @@ pub(super) fn access(arguments: &Arguments, output: &Output) -> Result<Status, F
         let roles = ROLES.iter().map(ToString::to_string).collect();
         answer::give_content(&Table { roles, access: rows });
     } else {
-        output.print(render::access::table(&rows, &output.form()))?;
+        output.print(squall_render::access::table(&rows, &output.form()))?;
     }
     Ok(Status::Held)
 }

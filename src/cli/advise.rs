@@ -1,27 +1,26 @@
 //! `squall advise`: finds protocol options and timers that suit a scenario.
 //!
-//! The search itself is in [`crate::explain::advise`]. This file checks the arguments, and prints the result.
+//! The search itself is in [`squall_explain::advise`]. This file checks the arguments, and prints the result.
 
 use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
 use crate::cli::output::Printout;
-use crate::experiment::{Runner, run_trial};
-use crate::explain::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
-use crate::explain::remedy::rollout::deployable::in_terms_of_system;
-use crate::explain::remedy::{Setting, Stalls, USUAL_STALLS};
-use crate::render::json_document::JsonDocument;
-use crate::render::text;
-use crate::system::files;
-use crate::system::files::create_folder;
-use crate::system::files::uses::refuse_unwritable;
-use crate::system::stopwatch::{Stopwatch, timed};
 use serde::Serialize;
-use squall_core::plan::Implementation;
-use squall_core::plan::System;
+use squall_core::plan::{Implementation, System};
+use squall_experiment::{Runner, run_trial};
+use squall_explain::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
+use squall_explain::remedy::rollout::deployable::in_terms_of_system;
+use squall_explain::remedy::{Setting, Stalls, USUAL_STALLS};
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::{Host, arguments_for, option_for, program_for, with_other};
+use squall_render::json_document::JsonDocument;
+use squall_render::text;
+use squall_system::files;
+use squall_system::files::create_folder;
+use squall_system::files::uses::refuse_unwritable;
+use squall_system::stopwatch::{Stopwatch, timed};
 use std::ops::Range;
 use std::path::PathBuf;
 

@@ -7,10 +7,10 @@
 
 use super::Status;
 use super::output::write_out;
-use crate::render::json;
-use crate::render::json_document::JsonDocument;
 use anstream::ColorChoice;
 use serde::Serialize;
+use squall_render::json;
+use squall_render::json_document::JsonDocument;
 use std::ffi::OsString;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -5,14 +5,14 @@ use super::inputs::{beside, language_of, mixed_into, text_of, understand};
 use super::options::Printed;
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
-use crate::render::json_document::JsonDocument;
-use crate::render::problems::Told;
 use crate::run::catalogue::names::ANY;
 use crate::run::catalogue::patterns::expand;
 use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Errors, Warning};
+use squall_render::json_document::JsonDocument;
+use squall_render::problems::Told;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `squall check`.

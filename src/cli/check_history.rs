@@ -3,14 +3,14 @@
 use super::numbers::whole;
 use super::options::Printed;
 use super::{Failure, Output, Status, answer};
-use crate::render::json_document::JsonDocument;
-use crate::render::problems;
 use crate::run::check_history::{Keys, Otherwise, Stated, word};
 use serde::Serialize;
 use squall_core::history::assumptions::{Assumptions, FailedCas, NilRead};
 use squall_core::history::ruling::Rules;
 use squall_core::history::{BUDGET, Judgement};
 use squall_language::scenario::{Errors, Problem, Warning};
+use squall_render::json_document::JsonDocument;
+use squall_render::problems;
 use squall_traces::history::mistake::Mistake;
 use squall_traces::history::read::{Transcript, transcribe};
 use std::path::{Path, PathBuf};

@@ -7,13 +7,13 @@ use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
 use crate::cli::output::Printout;
 use crate::compare::implementations::{self, Work};
-use crate::render::json_document::JsonDocument;
-use crate::render::{html, markdown, text};
-use crate::system::files;
-use crate::system::files::create_folder;
 use squall_core::plan::Implementation;
 use squall_judges::report::{program_for, shell_word};
 use squall_language::adapters;
+use squall_render::json_document::JsonDocument;
+use squall_render::{html, markdown, text};
+use squall_system::files;
+use squall_system::files::create_folder;
 use std::ops::Range;
 use std::path::PathBuf;
 

@@ -3,18 +3,18 @@
 
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
-use crate::experiment::Runner;
-use crate::explain::advise::{FIRST, Scope};
-use crate::explain::incident::{Incident, Simulated};
-use crate::render::page::Page;
-use crate::render::{diagnosis, html};
-use crate::system::files::kinds::Kind;
-use crate::system::files::logs::{files_below, read};
-use crate::system::files::{is_same_file, write_file};
 use serde::Serialize;
+use squall_experiment::Runner;
+use squall_explain::advise::{FIRST, Scope};
+use squall_explain::incident::{Incident, Simulated};
 use squall_fuzzer::runner::is_standard_input;
 use squall_judges::report::shell_word;
 use squall_logs::{Diagnosis, Logs, Unreadable, printable};
+use squall_render::page::Page;
+use squall_render::{diagnosis, html};
+use squall_system::files::kinds::Kind;
+use squall_system::files::logs::{files_below, read};
+use squall_system::files::{is_same_file, write_file};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 

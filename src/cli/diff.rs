@@ -4,12 +4,12 @@ use super::numbers::percentage;
 use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status, answer};
 use crate::compare::diff::{Difference, Document};
-use crate::experiment::Runner;
 use crate::fuzz::failure_modes::{Gate, SavedTable};
-use crate::render::json_document::JsonDocument;
-use crate::render::page::{NO_KINDS, Page, blocks};
-use crate::render::{html, markdown};
-use crate::system::files;
+use squall_experiment::Runner;
+use squall_render::json_document::JsonDocument;
+use squall_render::page::{NO_KINDS, Page, blocks};
+use squall_render::{html, markdown};
+use squall_system::files;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `squall diff`.

@@ -2,9 +2,9 @@
 
 use super::output::Output;
 use super::{Status, answer, junit};
-use crate::render::ci::as_text;
-use crate::system::files;
 use squall_judges::report::format::wrap;
+use squall_render::ci::as_text;
+use squall_system::files;
 use std::io::{IsTerminal, Write};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;

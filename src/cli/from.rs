@@ -1,11 +1,11 @@
 //! `squall from`: a scenario with the settings of a real cluster.
 
 use super::{Failure, Output, Status};
-use crate::import::{self, Recipe, SYSTEMS};
-use crate::system::files::kinds::Kind;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use squall_core::plan::System;
+use squall_import::{Recipe, SYSTEMS};
 use squall_judges::report::format::wrap;
+use squall_system::files::kinds::Kind;
 use std::path::PathBuf;
 
 /// The longest file. Rendered manifests often hold dashboards and definitions of resources too.
@@ -67,13 +67,13 @@ pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Fai
             false => word.clone(),
         };
         files.push((
-            import::COMMAND_LINE.into(),
+            squall_import::COMMAND_LINE.into(),
             Vec::from_iter(arguments.command.iter().map(quoted)).join(" "),
         ));
     }
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Imported))?;
     let (scenario, warnings) =
-        import::scenario(&files, arguments.system, arguments.recipe).map_err(Failure::bad_input)?;
+        squall_import::scenario(&files, arguments.system, arguments.recipe).map_err(Failure::bad_input)?;
     for warning in warnings {
         output.diagnose(&wrap(&format!("warning: {warning}"), output.width_of_diagnostics()));
     }

@@ -5,12 +5,12 @@ use super::inputs::profile;
 use super::numbers::between;
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
-use crate::fuzz::gallery::bugs_report::{self, APART, Effort};
-use crate::fuzz::gallery::{BugResult, Exhibit, GALLERY, OutagesReport, RaceReport};
-use crate::render::json_document::JsonDocument;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
+use squall_gallery::bugs_report::{self, APART, Effort};
+use squall_gallery::{BugResult, Exhibit, GALLERY, OutagesReport, RaceReport};
 use squall_language::scenario::nearest;
+use squall_render::json_document::JsonDocument;
 use std::path::Path;
 
 /// Arguments of `squall gallery`.

@@ -1,8 +1,8 @@
 //! Hands a command over to the program `squall-guests`, which runs WebAssembly modules, openraft and the lab.
 
 use super::Status;
-use crate::system::files::uses::has_read_pipe;
 use squall_language::adapters::{self, Guests, SharedSoftware};
+use squall_system::files::uses::has_read_pipe;
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use std::process::Command;
@@ -74,7 +74,7 @@ fn continue_as(command: &mut Command) -> io::Error {
         Err(error) => return error,
     };
     // An interrupt reaches both processes, and the other one still has a report to print.
-    crate::system::files::report_when_interrupted();
+    squall_system::files::report_when_interrupted();
     let code = child.wait().ok().and_then(|status| status.code());
     std::process::exit(code.unwrap_or(Status::Failed.code().into()))
 }

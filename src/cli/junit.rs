@@ -1,10 +1,10 @@
 //! The option `--junit`.
 
 use super::{Failure, Output, Status};
-use crate::render::ci::{Annotations, Cases, shows_pass};
-use crate::system::files;
-use crate::system::files::kinds::Kind;
-use crate::system::files::uses::Files;
+use squall_render::ci::{Annotations, Cases, shows_pass};
+use squall_system::files;
+use squall_system::files::kinds::Kind;
+use squall_system::files::uses::Files;
 use std::fs;
 use std::path::{Path, PathBuf};
 

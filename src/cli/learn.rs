@@ -2,8 +2,8 @@
 
 use super::{Failure, Output, Status};
 use crate::run::catalogue::lessons;
-use crate::system::files::kinds::Kind;
-use crate::system::files::page::PageFile;
+use squall_system::files::kinds::Kind;
+use squall_system::files::page::PageFile;
 use std::path::PathBuf;
 
 /// Arguments of `squall learn`.

@@ -1,12 +1,12 @@
 //! `squall completions` and `squall man`: shell completions and manual pages.
 
 use super::{Arguments, Failure, Output, Status};
-use crate::system::files::kinds::Kind;
-use crate::system::files::{create_folder, write_file};
 use anyhow::Context;
 use clap::CommandFactory;
 use clap_complete::Shell;
 use clap_mangen::Man;
+use squall_system::files::kinds::Kind;
+use squall_system::files::{create_folder, write_file};
 use std::path::PathBuf;
 
 /// Arguments of `squall completions`.

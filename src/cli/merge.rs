@@ -8,23 +8,23 @@ use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
 use super::options::{Form, Jobs, OptionGroups, Printed};
 use super::{Failure, Output, Status};
-use crate::experiment::Runner;
-use crate::fuzz::campaign::results_file::ResultsReader;
-use crate::fuzz::campaign::{
+use crate::fuzz::failure_modes::{TableBaseline, TableReport, follow_up, run_as_written};
+use anyhow::Context;
+use squall_campaign::results_file::ResultsReader;
+use squall_campaign::{
     Campaign, Findings, Folder, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::fuzz::failure_modes::{TableBaseline, TableReport, follow_up, run_as_written};
-use crate::render::page::Detail;
-use crate::system::build;
-use crate::system::files::kinds::Kind;
-use crate::system::files::{self, NewFile, create_folder, is_same_file, write_file};
-use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
+use squall_experiment::Runner;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Table};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
+use squall_render::page::Detail;
+use squall_system::build;
+use squall_system::files::kinds::Kind;
+use squall_system::files::{self, NewFile, create_folder, is_same_file, write_file};
 use std::io::Write;
 use std::ops::Range;
 use std::path::{Path, PathBuf};

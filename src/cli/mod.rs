@@ -24,8 +24,7 @@ mod implementation;
 mod inputs;
 mod invocation;
 mod junit;
-#[doc(hidden)]
-pub mod lab;
+mod lab;
 mod learn;
 mod list;
 mod manual;
@@ -43,11 +42,6 @@ mod shrink;
 mod study;
 mod what_if;
 
-#[doc(hidden)]
-pub use crate::explain::scene::{are_waits_wanted, report_waits};
-
-use crate::render::ci::{Invalid, as_text};
-use crate::system::files::uses::Refusal;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use output::Output;
@@ -55,6 +49,8 @@ use squall_fuzzer::runner::FileError;
 use squall_judges::report::{RunVerdict, shell_word};
 use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
+use squall_render::ci::{Invalid, as_text};
+use squall_system::files::uses::Refusal;
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::Path;
@@ -267,7 +263,8 @@ impl Failure {
 /// }
 /// ```
 pub fn main_with(name: &'static str, software: SharedSoftware) -> ExitCode {
-    main_with_guests(Box::leak(Box::new(OneGuest { name, software })))
+    adapters::invite(Box::leak(Box::new(OneGuest { name, software })));
+    main()
 }
 
 /// Does the same as [`main_with`] from a test, which can reach the private items of your crate.
@@ -290,13 +287,6 @@ pub fn test_with(name: &'static str, software: SharedSoftware) -> ExitCode {
     adapters::invite(Box::leak(Box::new(OneGuest { name, software })));
     let program = format!("{} --", squall_fuzzer::testing::command_of_this_test());
     main_of([name.into()].into_iter().chain(command).collect(), Some(program))
-}
-
-/// Runs the program with a way to find software that does not come with Squall.
-#[doc(hidden)]
-pub fn main_with_guests(guests: &'static dyn Guests) -> ExitCode {
-    adapters::invite(guests);
-    main()
 }
 
 /// Lets each run reuse the memory of the one before, which saves a fifth of the time of short runs. glibc
@@ -337,7 +327,7 @@ fn main_of(words: Vec<OsString>, program: Option<String>) -> ExitCode {
     hand_over::prepare();
 
     // Parsing an implementation may start a program or compile a module, which takes time.
-    crate::system::files::when_interrupted(ending::interrupted);
+    squall_system::files::when_interrupted(ending::interrupted);
     junit::withdraw_older_results();
     squall_fuzzer::runner::on_impossible_effect(process::refuse_adapter);
     let matches = overview::grouped(Arguments::command()).try_get_matches_from(words);

@@ -2,12 +2,12 @@
 
 use super::Failure;
 use super::numbers::{positive, seed, seeds};
-use crate::render::page::FILED;
-use crate::render::text;
-use crate::system::files::together;
 use clap::{Arg, Args, Command, ValueEnum};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::FileError;
+use squall_render::page::FILED;
+use squall_render::text;
+use squall_system::files::together;
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::ops::Range;
 use std::path::Path;

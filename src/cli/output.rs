@@ -2,16 +2,16 @@
 
 use super::what_if::Set;
 use super::{Color, Failure, Status, answer};
-use crate::render::ci::{Annotations, as_text};
-use crate::render::json_document::JsonDocument;
-use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
-use crate::system::files::seal::sealed;
-use crate::system::files::uses::Files;
-use crate::system::files::write_file;
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
 use squall_fuzzer::runner::Progress;
 use squall_language::scenario::{Errors, USUAL_WIDTH, Warning};
+use squall_render::ci::{Annotations, as_text};
+use squall_render::json_document::JsonDocument;
+use squall_render::page::{Form, PIPED_WIDTH, Page, kind_name};
+use squall_system::files::seal::sealed;
+use squall_system::files::uses::Files;
+use squall_system::files::write_file;
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::Path;

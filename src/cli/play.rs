@@ -4,11 +4,11 @@ use super::implementation::Whose;
 use super::inputs::Scenario;
 use super::what_if::Set;
 use super::{Failure, Output, Status};
-use crate::system::play_server::Server;
 use anyhow::Context;
 use squall_core::plan::Implementation;
 use squall_language::adapters;
 use squall_page::{Engine, Objection};
+use squall_system::play_server::Server;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 

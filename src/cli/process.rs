@@ -26,7 +26,7 @@ pub(super) fn start(command: &str) -> SharedSoftware {
     match Program::start(command, std::time::Duration::from_nanos(nanos), give_up) {
         Ok(program) => {
             if let Some(build) = program.build() {
-                crate::system::build::note_process(command, build);
+                squall_system::build::note_process(command, build);
             }
             Box::leak(Box::new(program))
         }

@@ -5,11 +5,11 @@ use super::numbers::between;
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer, inputs};
-use crate::fuzz::score::overlapping_faults;
-use crate::fuzz::score::tally::{self, Tally};
 use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::Strategy;
 use squall_fuzzer::runner::Hunt;
+use squall_gallery::score::overlapping_faults;
+use squall_gallery::score::tally::{self, Tally};
 use squall_language::scenario::Meant;
 use std::path::PathBuf;
 

@@ -2,11 +2,11 @@
 
 use super::implementation::of_argument;
 use super::{Failure, Output, Status};
-use crate::system::second_process::Again;
 use anyhow::{Context, anyhow};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_language::scenario;
+use squall_system::second_process::Again;
 
 /// Arguments of the hidden `squall second-process`, which reads a scenario from its standard input.
 #[derive(Debug, clap::Args)]

@@ -4,7 +4,6 @@
 //! [`Failing::shrunk_text`]. The search between them is [`squall_fuzzer::fuzz::Shrink`]. Throughout, `from`
 //! names the file of the original plan.
 
-use crate::render::page::kind_name;
 use squall_core::plan::Plan;
 use squall_core::trace::FaultSource;
 use squall_fuzzer::fuzz::{Failure, Shrunk, Signature};
@@ -12,6 +11,7 @@ use squall_fuzzer::runner;
 use squall_fuzzer::runner::{Finding, Run, shrunk};
 use squall_judges::report::{Assessment, Judgement, Part, RunVerdict};
 use squall_language::scenario;
+use squall_render::page::kind_name;
 
 /// Why a run gives no script.
 pub(crate) enum NoScript {

@@ -1,12 +1,12 @@
 //! Helpers to hunt for planted bugs, shared by tests and `benches/shrink.rs`.
 #![allow(dead_code, unreachable_pub, reason = "each user needs its part")]
 
-use squall::internal::Sample;
-use squall::internal::gallery::{Breaks, Exhibit, GALLERY};
+use squall_campaign::Sample;
 use squall_core::plan::{Plan, Profile};
 use squall_core::replica::Bug;
 use squall_fuzzer::fuzz::{Strategy, Trial, draw};
 use squall_fuzzer::runner::{Hunt, Run, in_order};
+use squall_gallery::{Breaks, Exhibit, GALLERY};
 use squall_judges::report::Report;
 use squall_language::adapters::{SharedSoftware, hand_in};
 use squall_language::scenario::read_profile;

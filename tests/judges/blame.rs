@@ -303,7 +303,7 @@ fn an_overload_outlasts_its_fault_only_in_an_outage_that_does() {
 
 #[test]
 fn each_outage_of_the_gallery_is_worded_as_its_scenario_says() {
-    for situation in squall::internal::gallery::Situation::all().expect("valid scenarios") {
+    for situation in squall_gallery::Situation::all().expect("valid scenarios") {
         let is_worded =
             |seed: &u64| situation.tell(*seed).outage.is_some_and(|it| it.why.contains(situation.cause));
         assert!((0..3).filter(is_worded).nth(1).is_some(), "{}: {:?}", situation.name, situation.tell(0));

@@ -3,11 +3,11 @@
 
 use crate::common;
 use common::path;
-use squall::internal::gallery::{Breaks, Exhibit, Found, GALLERY};
 use squall_core::check::Verdict;
 use squall_core::plan::Expectation;
 use squall_core::replica::Bug;
 use squall_fuzzer::runner::{JudgedRun, Run};
+use squall_gallery::{Breaks, Exhibit, Found, GALLERY};
 use squall_judges::report::{Judges, Outcome, Report};
 use std::fs;
 
@@ -79,7 +79,7 @@ fn the_median_counts_a_hunt_without_success_as_the_longest() {
             by: seeds.map(|_| squall_fuzzer::fuzz::Signature::Livelock),
         };
         let found = seeds.iter().map(found).collect();
-        squall::internal::gallery::BugResult { exhibit, shown: exhibit.show().expect("a scenario"), found }
+        squall_gallery::BugResult { exhibit, shown: exhibit.show().expect("a scenario"), found }
     };
     for (seeds, median) in [
         (&[][..], None),

@@ -4,27 +4,27 @@
 //! `lab-pages lab SCENARIO --out FILE` writes the page of a run, and `lab-pages lab --play` serves the live
 //! page.
 
-use squall::cli::lab::{Arguments, Terminal, Trouble};
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;
 use squall_judges::report::RunVerdict;
 use squall_language::{adapters, scenario};
+use squall_system::lab::{Request, Terminal, Trouble};
 use std::process::ExitCode;
 
 const NAME: &str = "your solution";
 
 fn main() -> ExitCode {
-    squall::cli::lab::offer(show);
+    squall_system::lab::offer(show);
     squall::cli::main_with(NAME, &RaftSoftware)
 }
 
-fn show(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict, Trouble> {
-    if arguments.play.is_some() {
-        terminal.play(arguments, Implementation::Guest(adapters::guest(NAME)), |_| None)?;
+fn show(request: &Request, terminal: &dyn Terminal) -> Result<RunVerdict, Trouble> {
+    if request.play {
+        terminal.play(Implementation::Guest(adapters::guest(NAME)), |_| None)?;
     } else {
-        let text = std::fs::read_to_string(&arguments.path).expect("a file");
+        let text = std::fs::read_to_string(&request.path).expect("a file");
         let (plan, _) = scenario::read(&text).expect("a scenario");
-        terminal.write(&arguments.out, &terminal.page(&plan))?;
+        terminal.write(&request.out, &terminal.page(&plan))?;
     }
     Ok(RunVerdict::Pass)
 }

@@ -3,13 +3,12 @@
 //!
 //! `UPDATE=1` rewrites the digests of scenarios that still find their bug.
 
-use crate::common;
-use crate::hunt;
+use crate::{common, hunt};
 use common::path;
 use hunt::{is_of_liveness, report};
-use squall::internal::gallery::{Exhibit, GALLERY};
 use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::Failure;
+use squall_gallery::{Exhibit, GALLERY};
 use squall_judges::report::RunVerdict;
 use squall_language::scenario::read;
 use std::path::PathBuf;

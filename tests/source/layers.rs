@@ -277,8 +277,7 @@ fn upward_imports(folder: &Path, root: &str, layers: &[&str]) -> Vec<String> {
     wrong
 }
 
-const PROGRAM: [&str; 9] =
-    ["system", "import", "experiment", "render", "run", "explain", "fuzz", "compare", "cli"];
+const PROGRAM: [&str; 4] = ["run", "fuzz", "compare", "cli"];
 
 #[test]
 fn a_folder_of_the_program_imports_only_those_before_it() {
@@ -287,7 +286,7 @@ fn a_folder_of_the_program_imports_only_those_before_it() {
 
 #[test]
 fn the_map_lists_the_folders_of_the_program_in_that_order() {
-    let below_src = MAP.split("\nsrc ").nth(1).expect("the program").lines().skip(1);
+    let below_src = MAP.split("\nsrc ").nth(1).expect("the program").lines().skip(2);
     let folders: Vec<&str> =
         below_src.map_while(|line| Some(line.strip_prefix("  ")?.split_once("/ ")?.0)).collect();
     assert_eq!(folders, PROGRAM);
@@ -296,7 +295,7 @@ fn the_map_lists_the_folders_of_the_program_in_that_order() {
 #[test]
 fn remedies_import_no_command() {
     let layers = ["remedy", "scene", "advise", "incident", "explanation"];
-    assert_eq!(upward_imports(&path("src/explain"), "crate::explain::", &layers), [""; 0]);
+    assert_eq!(upward_imports(&path("crates/explain/src"), "crate::", &layers), [""; 0]);
 }
 
 const FUZZER: [&str; 20] = [
@@ -395,7 +394,7 @@ fn only_the_released_paths_merge_crates_and_do_so_by_name() {
     for file in sources(&path("src")) {
         let code = code_only(&fs::read_to_string(&file).expect("a source"));
         let mut exports = code.split("pub use ").skip(1).filter_map(|rest| rest.split(';').next());
-        let is_root = file == path("src/lib.rs") || file == path("src/fuzz/mod.rs");
+        let is_root = file == path("src/lib.rs");
         let wrong = exports.find(|it| it.contains('*') || it.starts_with("squall_") && !is_root);
         assert_eq!(wrong, None, "{}", file.display());
     }

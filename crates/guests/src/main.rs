@@ -7,9 +7,11 @@ use std::process::ExitCode;
 const STACK: usize = 8 << 20;
 
 fn main() -> ExitCode {
-    squall::cli::lab::offer(squall_guests::lab);
+    squall_system::lab::offer(squall_guests::lab);
+    squall_language::adapters::invite(&squall_guests::Files);
+
     let thread = std::thread::Builder::new().name("main".into()).stack_size(STACK);
-    let program = thread.spawn(|| squall::cli::main_with_guests(&squall_guests::Files));
+    let program = thread.spawn(squall::cli::main);
     // A panic that reaches this point is Squall's own bug: panics within a run are caught there.
     let code = program.expect("a thread can be started").join().unwrap_or_else(|_| ExitCode::from(6));
 

@@ -2,18 +2,17 @@
 //! it with a message. An impossible effect ends the run, as for any adapter.
 
 use crate::file_system::FileSystem;
-use crate::fuel;
-use crate::input;
 use crate::module::{Loaded, Parts, at};
 use crate::out_of_fuel::EndlessStep;
 use crate::output::{Storage, Wrong, output};
 use crate::work_budget::{Budget, MOST_FUEL};
-use squall::cli::{are_waits_wanted, report_waits};
+use crate::{fuel, input};
 use squall_core::ids::{NodeId, WriteId};
 use squall_core::replica::{
     Boot, Effect, EffectCheck, Effects, GivenUp, Input, Members, Order, Replica, Topic, Unrecoverable,
 };
 use squall_core::time::LocalTime;
+use squall_explain::scene::{are_waits_wanted, report_waits};
 use std::cell::RefCell;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};

@@ -28,7 +28,7 @@ static UNDER_WAY: RwLock<()> = RwLock::new(());
 /// Waits for the optimising compilers that are under way, or the next process would have to repeat their
 /// work. An interrupt ends the wait.
 pub fn finish_optimising() {
-    let has_to_wait = || UNDER_WAY.try_write().is_err() && !squall::internal::was_interrupted();
+    let has_to_wait = || UNDER_WAY.try_write().is_err() && !squall_system::files::was_interrupted();
     if has_to_wait() {
         let _progress = Progress::of_wait("optimising the module for later runs (Ctrl-C skips that)");
         while has_to_wait() {

@@ -1,8 +1,8 @@
 //! Announces a long wait on standard error, also in a pipe, where no progress shows.
 
-use crate::system::stopwatch::Stopwatch;
 use squall_fuzzer::failure_modes::ClusterUnderTest;
 use squall_fuzzer::runner::Progress;
+use squall_system::stopwatch::Stopwatch;
 use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};

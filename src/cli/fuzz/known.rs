@@ -2,11 +2,11 @@
 
 use super::table::TableOptions;
 use crate::cli::{Failure, Output};
-use crate::fuzz::campaign::Campaign;
-use crate::system::files::{self, write_file};
+use squall_campaign::Campaign;
 use squall_fuzzer::fuzz::ProfileBaseline;
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::{RunVerdict, shell_word};
+use squall_system::files::{self, write_file};
 
 impl TableOptions {
     pub(in crate::cli) const fn saves_baseline(&self) -> bool {

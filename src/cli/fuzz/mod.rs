@@ -15,18 +15,12 @@ use super::output::AN_ERROR;
 use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
 use crate::cli::output::Printout;
-use crate::fuzz::campaign::results_file::{NotOpened, ResultsFile};
-use crate::fuzz::campaign::scheduler::{self, Share};
-use crate::fuzz::campaign::{
+use squall_campaign::results_file::{NotOpened, ResultsFile};
+use squall_campaign::scheduler::{self, Share};
+use squall_campaign::{
     Campaign, Covered, Findings, Folder, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
     first_seed_of_commit, keep_scenarios, long_series, test_cases,
 };
-use crate::render::ci::Invalid;
-use crate::render::page::Detail;
-use crate::system::files;
-use crate::system::files::create_folder;
-use crate::system::files::kinds::Kind;
-use crate::system::files::uses::refuse_unwritable;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
@@ -35,6 +29,12 @@ use squall_fuzzer::fuzz::SERIES;
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted, wrap};
 use squall_judges::report::{Host, with_other};
+use squall_render::ci::Invalid;
+use squall_render::page::Detail;
+use squall_system::files;
+use squall_system::files::create_folder;
+use squall_system::files::kinds::Kind;
+use squall_system::files::uses::refuse_unwritable;
 use std::io;
 use std::num::NonZeroU64;
 use std::ops::Range;

@@ -6,18 +6,18 @@ use super::table_runs::TableRuns;
 use super::{Arguments, SEEDS_LEFT};
 use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
-use crate::experiment::Runner;
-use crate::fuzz::campaign::Header;
 use crate::fuzz::failure_modes::{TableBaseline, TableReport, follow_up};
-use crate::render::page::Detail;
-use crate::system::files::kinds::Kind;
-use crate::system::files::uses::refuse_unwritable;
-use crate::system::files::{self};
+use squall_campaign::Header;
 use squall_core::time::Duration;
+use squall_experiment::Runner;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Revision, not_tested, usual_runs};
 use squall_judges::report::{RunVerdict, arguments_for, note_edited};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory, with_datagrams};
+use squall_render::page::Detail;
+use squall_system::files::kinds::Kind;
+use squall_system::files::uses::refuse_unwritable;
+use squall_system::files::{self};
 use std::path::Path;
 
 /// Whether a text is a scenario. In case of doubt it is a profile.

@@ -5,19 +5,19 @@ use crate::cli::numbers::between;
 use crate::cli::options::Form;
 use crate::cli::output::{AN_ERROR, Printout};
 use crate::cli::{Failure, Output, Status, answer};
-use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
 use crate::fuzz::failure_modes::{SavedTable, TableBaseline, TableReport};
-use crate::render::json_document::JsonDocument;
-use crate::render::markdown;
-use crate::render::page::Detail;
-use crate::system::files::kinds::Kind;
-use crate::system::files::{self, write_file};
+use squall_experiment::{Budget, Runner};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{RunVerdict, arguments_for, option_for, program_for, shell_word};
 use squall_language::scenario::nearest;
+use squall_render::json_document::JsonDocument;
+use squall_render::markdown;
+use squall_render::page::Detail;
+use squall_system::files::kinds::Kind;
+use squall_system::files::{self, write_file};
 use std::path::{Path, PathBuf};
 
 /// The name of the table's files.

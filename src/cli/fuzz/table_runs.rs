@@ -3,18 +3,18 @@
 use super::Arguments;
 use super::forecast::{Pace, how_to_shorten};
 use crate::cli::{Failure, Output};
-use crate::experiment::Runner;
-use crate::fuzz::campaign::results_file::{ResultsFile, ResultsReader};
-use crate::fuzz::campaign::{Sample, Seeds};
+use squall_campaign::results_file::{ResultsFile, ResultsReader};
+use squall_campaign::{Sample, Seeds};
+use squall_experiment::Runner;
 
-use crate::system::files;
-use crate::system::stopwatch::Stopwatch;
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{
     ClusterUnderTest, Excuses, NumberedRun, RowId, RunRequest, SeedRun, Table, Workers, shows_weakness,
     usual_runs,
 };
 use squall_fuzzer::runner::{FileError, Progress};
+use squall_system::files;
+use squall_system::stopwatch::Stopwatch;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// With `--for`, a table leaves half of the time for the work after it, but no more than this.

@@ -6,18 +6,18 @@ use super::table_runs::TableRuns;
 use crate::cli::options::Form;
 use crate::cli::output::{AN_ERROR, Printout};
 use crate::cli::{Failure, Output, Status, answer};
-use crate::experiment::Runner;
-use crate::fuzz::campaign::Seeds;
 use crate::fuzz::failure_modes::{TableReport, Variants, follow_up};
-use crate::render::json_document::JsonDocument;
-use crate::render::page::Detail;
-use crate::render::{html, markdown};
 use crate::run::scenario_runs::Scenario;
-use crate::system::files;
-use crate::system::files::kinds::Kind;
-use crate::system::files::uses::refuse_unwritable;
+use squall_campaign::Seeds;
 use squall_core::plan::Plan;
+use squall_experiment::Runner;
 use squall_fuzzer::failure_modes::ClusterUnderTest;
+use squall_render::json_document::JsonDocument;
+use squall_render::page::Detail;
+use squall_render::{html, markdown};
+use squall_system::files;
+use squall_system::files::kinds::Kind;
+use squall_system::files::uses::refuse_unwritable;
 use std::path::Path;
 
 /// The options that make sense only for one table.

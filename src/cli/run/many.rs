@@ -4,20 +4,23 @@ use super::{Arguments, begin_report};
 use crate::cli::options::Form;
 use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
-use crate::experiment::batch::Batch;
-use crate::experiment::ranking::MOST_COMPARED;
-use crate::render::batch::ShortSummary;
-use crate::render::json_document::JsonDocument;
-use crate::render::page::{Block, ODD, Page, kind_name};
-use crate::render::report_files::{register_comparison, write_comparison};
-use crate::render::{batch, html, markdown, text, verdict_words};
 use crate::run::scenario_runs::{Ran, Results, Wanted, Work};
-use crate::system::files;
-use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
+use squall_experiment::batch::Batch;
+use squall_experiment::ranking::MOST_COMPARED;
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::{Host, arguments_for, option_for, program_for};
+use squall_render::batch::document::short_summary;
+use squall_render::batch::overview::batch_screen;
+use squall_render::batch::summary::batch_text_with;
+use squall_render::batch::{ShortSummary, total_text_as};
+use squall_render::json_document::JsonDocument;
+use squall_render::page::{Block, ODD, Page, kind_name};
+use squall_render::report_files::{register_comparison, write_comparison};
+use squall_render::{batch, html, markdown, text, verdict_words};
+use squall_system::files;
+use squall_system::stopwatch::Stopwatch;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
@@ -238,7 +241,7 @@ impl<'a> Printer<'a> {
         let first = if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
         match self.arguments.printed.form {
             Form::Text if !self.is_screen() => {
-                let summary = batch.render_with(&self.output.form(), self.arguments.quiet, first);
+                let summary = batch_text_with(&batch, &self.output.form(), self.arguments.quiet, first);
                 match self.work.scenarios.len() {
                     count if count > 1 && (count <= MOST_COMPARED || self.work.is_varied()) => {
                         self.summaries.push(summary)
@@ -247,7 +250,7 @@ impl<'a> Printer<'a> {
                 }
             }
             Form::Text | Form::Markdown | Form::Html => self.last_batch = Some(batch),
-            Form::Json => self.json_summaries.push(batch.short_summary()),
+            Form::Json => self.json_summaries.push(short_summary(&batch)),
         }
     }
 
@@ -264,7 +267,7 @@ impl<'a> Printer<'a> {
         // The table of a suite comes last, so that it is still on the screen after long reports.
         if let Some(batch) = self.last_batch.take() {
             let screen = match self.work.scenarios.len() {
-                1 => batch.screen(&form, last_lines),
+                1 => batch_screen(&batch, &form, last_lines),
                 _ => self.results.side_by_side.screen(&form, last_lines),
             };
             self.section(&screen);
@@ -311,7 +314,7 @@ impl<'a> Printer<'a> {
 
         let undone = self.undone().filter(|_| total.passes());
         let verdict = undone.map(|why| form.styled(ODD, &verdict_words(total.verdict, Some(why))));
-        lines + &total.render_as(verdict.as_deref(), &form)
+        lines + &total_text_as(total, verdict.as_deref(), &form)
     }
 
     /// Why not all was done that was asked for.

@@ -2,9 +2,9 @@
 
 use super::{Arguments, many, note_outputs};
 use crate::cli::{Failure, Output, Status, junit};
-use crate::experiment::offered_rate;
 use crate::run::scenario_runs::{Scenario, Work};
 use squall_core::statistics::FEWEST;
+use squall_experiment::offered_rate;
 
 /// More rows would not fit a screen.
 const MOST_COMBINATIONS: usize = 24;

@@ -16,7 +16,7 @@ mod study;
 #[cfg(test)]
 mod tests;
 mod text;
-mod values;
+pub(super) mod values;
 
 pub(crate) use compare::Difference;
 pub(crate) use read::Document;

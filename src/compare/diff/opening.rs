@@ -1,10 +1,10 @@
 //! Ranks the two reports on a scenario, as every other comparison ranks its sides.
 
 use super::read::{StoredBatch, StoredRun};
-use crate::experiment::ranking::{Combination, Setup, Sweep};
-use crate::experiment::{Demanded, Trial, Trials};
-use crate::render::batch::sweep::opening;
+use squall_experiment::ranking::{Combination, Setup, Sweep};
+use squall_experiment::{Demanded, Trial, Trials};
 use squall_language::scenario::write_test;
+use squall_render::batch::sweep::opening;
 
 /// Which report meets the goal, which is best, and which has the smaller cluster. The `sides` are the trials
 /// of [`with_goal`].

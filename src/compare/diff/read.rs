@@ -1,12 +1,12 @@
 //! Reads the reports of all releases, and turns their runs into trials.
 
 use super::study::Study;
-use crate::experiment::{Comparable, ElectionFigures, Recovery, ServiceTimes, Traffic, Trial};
-use crate::render::json::INCOMPLETE;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::{Implementation, Plan};
+use squall_experiment::{Comparable, ElectionFigures, Recovery, ServiceTimes, Traffic, Trial};
 use squall_judges::report::RunVerdict;
+use squall_render::json::INCOMPLETE;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 

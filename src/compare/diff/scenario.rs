@@ -2,16 +2,17 @@
 
 use super::opening;
 use super::read::{IMPLEMENTATION, Runs, StoredRun};
-use crate::experiment::metric::{
-    LONGEST_OUTAGE, MEAN_WAIT, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, Unit, WHOLE,
-};
-use crate::experiment::{
-    Change, FEWEST, Metric, Pairs, Ruling, Tested, Trial, Trials, Values, Wish, Yardstick, tested,
-};
+use super::values::{change_by, difference_text};
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;
 use squall_core::statistics::{Interval, mean};
+use squall_experiment::metric::{
+    LONGEST_OUTAGE, MEAN_WAIT, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, Unit, WHOLE,
+};
+use squall_experiment::{
+    Change, FEWEST, Metric, Pairs, Ruling, Tested, Trial, Trials, Values, Wish, Yardstick, tested,
+};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::counted;
 use std::collections::BTreeMap;
@@ -190,7 +191,7 @@ impl OfScenario {
         });
         let worse = self.changes.iter().filter(|change| change.values.regressed);
         let worse = worse.map(|change| {
-            let by = change.values.by(|value| change.metric.difference(value));
+            let by = change_by(&change.values, |value| difference_text(change.metric, value));
             format!("{}: {} got worse: {by}", self.scenario, change.metric.name)
         });
         failing.chain(worse).collect()

@@ -2,16 +2,21 @@
 
 use super::compare::Difference;
 use super::scenario::{OfScenario, Parameter};
-use crate::experiment::{Change, Ruling};
-use crate::render::page::{BAD, FAINT, Form, Grid, ODD, Page};
+use super::text::{
+    show_openings, show_outcome, show_parameters_changed, show_scenario_heading, show_tolerance,
+    show_versions,
+};
+use super::values::ruling_word;
 use anstyle::Style;
+use squall_experiment::{Change, Ruling};
 use squall_judges::report::format::counted;
+use squall_render::page::{BAD, FAINT, Form, Grid, ODD, Page};
 
 impl Difference {
     pub(crate) fn screen(&self, [old, new]: [&str; 2], form: &Form<'_>) -> String {
         let mut last = Page::new(form);
-        last.tolerance(self);
-        last.outcome(self);
+        show_tolerance(&mut last, self);
+        show_outcome(&mut last, self);
 
         let has_regressed = |one: &OfScenario| {
             one.verdicts.iter().any(|turn| turn.regressed)
@@ -25,8 +30,8 @@ impl Difference {
             let (answer, _) = words.split_once("; ").unwrap_or((&words, ""));
             page.title(answer, &format!("{old} -> {new}"));
             let few = most.div_ceil(5).min(3);
-            page.openings(self, few);
-            page.versions(self);
+            show_openings(page, self, few);
+            show_versions(page, self);
 
             self.regressions.iter().take(few).for_each(|regression| page.paragraph(regression, BAD));
             page.more(self.regressions.len(), few, "regression");
@@ -49,12 +54,15 @@ impl Difference {
 
 impl OfScenario {
     fn fill(&self, page: &mut Page<'_>, most: usize) {
-        page.scenario_heading(self);
+        show_scenario_heading(page, self);
         if self.is_nothing() {
             return;
         }
 
-        page.parameters_changed(&Vec::from_iter(self.parameters.iter().take(most / 4).map(changed_clauses)));
+        show_parameters_changed(
+            page,
+            &Vec::from_iter(self.parameters.iter().take(most / 4).map(changed_clauses)),
+        );
         for turn in self.verdicts.iter().chain(&self.judged).take(most.div_ceil(3)) {
             let (on, runs) = (turn.on.as_deref().unwrap_or("verdict"), counted(turn.runs, "run"));
             let seed = turn.seeds.first().map_or(String::new(), |seed| format!(", first with seed {seed}"));
@@ -76,7 +84,7 @@ impl OfScenario {
 
         let mut grid = Grid::with_head(["mean", "old", "new", "change"]).numbers([1, 2]);
         for Change { metric, values } in telling.iter().take(most) {
-            let (word, style) = values.word();
+            let (word, style) = ruling_word(values);
             grid.push_styled(
                 vec![metric.label(), metric.text(values.old), metric.text(values.new), word.into()],
                 [(3, style)],

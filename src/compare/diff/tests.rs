@@ -2,10 +2,10 @@
 
 use super::compare::{Difference, Outcome};
 use super::read::{Document, StoredRun};
-use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, RECOVERY};
-use crate::experiment::{FEWEST, Metric, Recovery, Ruling, Trial, Values};
 use serde_json::{Value, json};
 use squall_core::rng::{Stream, below};
+use squall_experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, RECOVERY};
+use squall_experiment::{FEWEST, Metric, Recovery, Ruling, Trial, Values};
 use squall_fuzzer::runner::Run;
 use squall_judges::report::RunVerdict;
 

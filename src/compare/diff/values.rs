@@ -1,53 +1,55 @@
 //! Differences as text.
 
-use crate::experiment::metric::Unit;
-use crate::experiment::{FEWEST, Metric, Ruling, Values};
-use crate::render::page::{BAD, FAINT, GOOD, ODD};
 use anstyle::Style;
+use squall_experiment::metric::Unit;
+use squall_experiment::{FEWEST, Metric, Ruling, Values};
+use squall_render::page::{BAD, FAINT, GOOD, ODD};
 
-impl Metric {
-    /// A difference as text, with its sign; for shares in percentage points.
-    pub(crate) fn difference(self, value: f64) -> String {
-        signed(value, |size| if self.unit == Unit::Share { points(size / 1e7) } else { self.text(size) })
+/// A difference as text, with its sign; for shares in percentage points.
+pub(crate) fn difference_text(metric: Metric, value: f64) -> String {
+    signed(value, |size| if metric.unit == Unit::Share { points(size / 1e7) } else { metric.text(size) })
+}
+
+/// The cells of its row in a table: old, new, difference, interval and conclusion.
+pub(super) fn value_cells(
+    values: &Values,
+    value: impl Fn(f64) -> String,
+    difference: impl Fn(f64) -> String,
+) -> [String; 5] {
+    let interval = match values.interval {
+        Some(it) => format!("{} to {}", difference(it.low), difference(it.high)),
+        None if values.ruling == Ruling::Same || (values.pairs as usize) < FEWEST => String::new(),
+        None => "the same for every seed".into(),
+    };
+    [
+        value(values.old),
+        value(values.new),
+        difference(values.difference),
+        interval,
+        ruling_word(values).0.into(),
+    ]
+}
+
+/// The difference and its interval as text.
+pub(super) fn change_by(values: &Values, text: impl Fn(f64) -> String) -> String {
+    let difference = text(values.difference);
+    match values.interval {
+        Some(it) => format!("{difference}, 95 %: {} to {}", text(it.low), text(it.high)),
+        None => difference,
     }
 }
 
-impl Values {
-    /// The cells of its row in a table: old, new, difference, interval and conclusion.
-    pub(super) fn cells(
-        &self,
-        value: impl Fn(f64) -> String,
-        difference: impl Fn(f64) -> String,
-    ) -> [String; 5] {
-        let interval = match self.interval {
-            Some(it) => format!("{} to {}", difference(it.low), difference(it.high)),
-            None if self.ruling == Ruling::Same || (self.pairs as usize) < FEWEST => String::new(),
-            None => "the same for every seed".into(),
-        };
-        [value(self.old), value(self.new), difference(self.difference), interval, self.word().0.into()]
-    }
-
-    /// The difference and its interval as text.
-    pub(super) fn by(&self, text: impl Fn(f64) -> String) -> String {
-        let difference = text(self.difference);
-        match self.interval {
-            Some(it) => format!("{difference}, 95 %: {} to {}", text(it.low), text(it.high)),
-            None => difference,
-        }
-    }
-
-    /// The conclusion in a word.
-    pub(super) fn word(&self) -> (&'static str, Style) {
-        match self.ruling {
-            Ruling::Same => ("the same", FAINT),
-            Ruling::NoneShown if self.interval.is_some_and(|it| !it.holds(0.0)) => ("may be chance", FAINT),
-            Ruling::NoneShown => ("no clear change", FAINT),
-            Ruling::TooFew => ("too few", FAINT),
-            Ruling::Better => ("better", GOOD),
-            Ruling::Worse if self.regressed => ("regression", BAD),
-            Ruling::Worse => ("worse", ODD),
-            Ruling::Changed => ("changed", Style::new()),
-        }
+/// The conclusion in a word.
+pub(super) fn ruling_word(values: &Values) -> (&'static str, Style) {
+    match values.ruling {
+        Ruling::Same => ("the same", FAINT),
+        Ruling::NoneShown if values.interval.is_some_and(|it| !it.holds(0.0)) => ("may be chance", FAINT),
+        Ruling::NoneShown => ("no clear change", FAINT),
+        Ruling::TooFew => ("too few", FAINT),
+        Ruling::Better => ("better", GOOD),
+        Ruling::Worse if values.regressed => ("regression", BAD),
+        Ruling::Worse => ("worse", ODD),
+        Ruling::Changed => ("changed", Style::new()),
     }
 }
 

@@ -1,12 +1,12 @@
 //! The results of each implementation.
 
-use crate::experiment::batch::seed_as_text;
-use crate::experiment::metric::{CLIENT_AVAILABILITY, LEADER_AVAILABILITY, LEADERLESS, LONGEST_LEADERLESS};
-use crate::experiment::{self, Change, Metric, Pairs, Ruling, Tested, Trials, Values};
-use crate::render::batch::Lacking;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
+use squall_experiment::batch::seed_as_text;
+use squall_experiment::metric::{CLIENT_AVAILABILITY, LEADER_AVAILABILITY, LEADERLESS, LONGEST_LEADERLESS};
+use squall_experiment::{Change, Metric, Pairs, Ruling, Tested, Trials, Values};
 use squall_judges::report::RunVerdict;
+use squall_render::batch::Lacking;
 use std::collections::BTreeMap;
 
 /// The metrics that each cell shows with their intervals, and their names in JSON.
@@ -46,9 +46,9 @@ pub(super) struct AgainstFirst {
     pub(super) file: String,
     pub(super) implementation: &'static str,
     #[serde(flatten)]
-    pub(super) comparison: experiment::Comparison,
+    pub(super) comparison: squall_experiment::Comparison,
     #[serde(skip)]
-    pub(super) ranking: experiment::ranking::PairRanking,
+    pub(super) ranking: squall_experiment::ranking::PairRanking,
 }
 
 /// The results of a scenario.
@@ -140,7 +140,7 @@ pub(super) struct Against {
     pub(super) pairs: u64,
     /// The mean of the paired differences.
     pub(super) difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](crate::experiment::FEWEST)
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](squall_experiment::FEWEST)
     /// pairs, or if all differ by the same.
     pub(super) interval: Option<Interval>,
     /// The conclusion.
@@ -234,7 +234,7 @@ impl OfFigure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::Trial;
+    use squall_experiment::Trial;
 
     fn runs(without: impl Fn(u64) -> u64, seeds: u64) -> Trials {
         let run = |seed: u64| Trial {

@@ -3,17 +3,18 @@
 use super::comparison::{
     Against, AgainstFirst, Cell, Comparison, FIGURES, OfFigure, OfScenario, VerdictCount,
 };
-use crate::experiment::metric::{
+use crate::compare::diff::values::difference_text;
+use anstyle::Style;
+use squall_core::statistics::{self, Interval};
+use squall_experiment::metric::{
     CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, LEADER_AVAILABILITY, LONGEST_OUTAGE, MESSAGES,
     THROUGHPUT, UNFINISHED_FAILOVERS,
 };
-use crate::experiment::{FEWEST, Metric, Ruling};
-use crate::render::code_spans::as_code;
-use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
-use anstyle::Style;
-use squall_core::statistics::{self, Interval};
+use squall_experiment::{FEWEST, Metric, Ruling};
 use squall_judges::report::format::count;
 use squall_judges::report::{Interruption, RunVerdict};
+use squall_render::code_spans::as_code;
+use squall_render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 
 /// The title of all forms.
 const NAME: &str = "Implementations side by side";
@@ -26,7 +27,7 @@ impl Comparison {
     pub(crate) fn text(&self, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         page.text += &format!("{}: {}\n", page.styled(TITLE, NAME), self.implementations.join(", "));
-        page.comparison(self);
+        show_comparison(&mut page, self);
         page.text
     }
 
@@ -41,7 +42,7 @@ impl Comparison {
 
     pub(crate) fn blocks(&self) -> Vec<Block> {
         blocks(NO_KINDS, |page| {
-            page.comparison(self);
+            show_comparison(page, self);
             for scenario in &self.scenarios {
                 page.tested(&as_code(&scenario.scenario), &scenario.tested, Vec::new());
             }
@@ -55,175 +56,166 @@ impl Comparison {
     }
 }
 
-impl Page<'_> {
-    fn comparison(&mut self, of: &Comparison) {
-        for OfScenario { scenario, conclusion, .. } in &of.scenarios {
-            let name = if of.scenarios.len() > 1 { format!("{scenario}: ") } else { String::new() };
-            conclusion.iter().for_each(|conclusion| self.paragraph(&format!("{name}{conclusion}"), TITLE));
-        }
-        self.paragraph(
-            "Every implementation ran the same scenarios and seeds. A run passes if all safety rules and the scenario's expectations \
+fn show_comparison(page: &mut Page<'_>, of: &Comparison) {
+    for OfScenario { scenario, conclusion, .. } in &of.scenarios {
+        let name = if of.scenarios.len() > 1 { format!("{scenario}: ") } else { String::new() };
+        conclusion.iter().for_each(|conclusion| page.paragraph(&format!("{name}{conclusion}"), TITLE));
+    }
+    page.paragraph(
+        "Every implementation ran the same scenarios and seeds. A run passes if all safety rules and the scenario's expectations \
              hold; a scenario may expect behaviour that only some implementations have.",
-            FAINT,
+        FAINT,
+    );
+    let each = of.implementations.iter().zip(&of.packages);
+    let each: Vec<String> = each.map(|(name, package)| format!("{name}: {package}")).collect();
+    page.paragraph(&format!("{}.", each.join(", ")), FAINT);
+    show_command(page, "made by", &of.command);
+
+    if let Some(interruption) = of.interruption() {
+        page.paragraph(&interrupted(of, interruption), ODD);
+    }
+    if of.scenarios.is_empty() {
+        return;
+    }
+
+    show_overview(page, of);
+    show_leaders(page, of);
+    for scenario in &of.scenarios {
+        let verdicts = of.against_first.iter().filter(|verdict| verdict.file == scenario.file);
+        show_one_scenario(page, of, scenario, &Vec::from_iter(verdicts));
+    }
+    page.gap();
+    show_what_it_means(page, of);
+}
+
+fn show_overview(page: &mut Page<'_>, of: &Comparison) {
+    page.heading("Overview", "verdict, and the share of operations done if there are clients");
+    let mut grid = of.head("scenario");
+    for scenario in &of.scenarios {
+        push_row(
+            &mut grid,
+            &scenario.scenario,
+            scenario.cells.iter().map(|cell| in_short(cell, scenario.seeds)),
         );
-        let each = of.implementations.iter().zip(&of.packages);
-        let each: Vec<String> = each.map(|(name, package)| format!("{name}: {package}")).collect();
-        self.paragraph(&format!("{}.", each.join(", ")), FAINT);
-        self.command("made by", &of.command);
+    }
+    page.grid(grid);
+}
 
-        if let Some(interruption) = of.interruption() {
-            self.paragraph(&interrupted(of, interruption), ODD);
-        }
-        if of.scenarios.is_empty() {
-            return;
-        }
-
-        self.overview(of);
-        self.leaders(of);
-        for scenario in &of.scenarios {
-            let verdicts = of.against_first.iter().filter(|verdict| verdict.file == scenario.file);
-            self.one_scenario(of, scenario, &Vec::from_iter(verdicts));
-        }
-        self.gap();
-        self.what_it_means(of);
+/// The second overview, which also covers scenarios without clients. One scenario's own table is enough.
+fn show_leaders(page: &mut Page<'_>, of: &Comparison) {
+    if of.scenarios.len() < 2 {
+        return;
     }
 
-    fn overview(&mut self, of: &Comparison) {
-        self.heading("Overview", "verdict, and the share of operations done if there are clients");
-        let mut grid = of.head("scenario");
-        for scenario in &of.scenarios {
-            push_row(
-                &mut grid,
-                &scenario.scenario,
-                scenario.cells.iter().map(|cell| in_short(cell, scenario.seeds)),
+    page.heading("Leaders", "the share of the time with a leader");
+    let mut grid = of.head("scenario");
+    for scenario in &of.scenarios {
+        let mut row = vec![scenario.scenario.clone()];
+        for cell in &scenario.cells {
+            row.push(
+                cell.figure(LEADER_AVAILABILITY).map_or("-".into(), |share| share.metric.text(share.mean)),
             );
         }
-        self.grid(grid);
+        grid.rows.push(row);
     }
+    page.grid(grid);
+}
 
-    /// The second overview, which also covers scenarios without clients. One scenario's own table is enough.
-    fn leaders(&mut self, of: &Comparison) {
-        if of.scenarios.len() < 2 {
-            return;
-        }
-
-        self.heading("Leaders", "the share of the time with a leader");
-        let mut grid = of.head("scenario");
-        for scenario in &of.scenarios {
-            let mut row = vec![scenario.scenario.clone()];
-            for cell in &scenario.cells {
-                row.push(
-                    cell.figure(LEADER_AVAILABILITY)
-                        .map_or("-".into(), |share| share.metric.text(share.mean)),
-                );
-            }
-            grid.rows.push(row);
-        }
-        self.grid(grid);
+fn show_one_scenario(page: &mut Page<'_>, all: &Comparison, of: &OfScenario, verdicts: &[&AgainstFirst]) {
+    let seeds = if of.seeds == 1 {
+        format!("seed {}", of.first_seed)
+    } else {
+        format!("seeds {}..{}", of.first_seed, of.first_seed.saturating_add(of.seeds))
+    };
+    page.heading(&of.scenario, &format!("{}, {seeds}", of.file));
+    if !of.about.is_empty() {
+        page.paragraph(&of.about, FAINT);
     }
+    for verdict in verdicts.iter().filter(|_| of.seeds >= FEWEST as u64) {
+        page.verdict_on(verdict.implementation, all.implementations[0], verdict.ranking, &verdict.comparison);
+    }
+    page.yardstick(verdicts.first().and_then(|verdict| verdict.comparison.yardstick));
 
-    fn one_scenario(&mut self, all: &Comparison, of: &OfScenario, verdicts: &[&AgainstFirst]) {
-        let seeds = if of.seeds == 1 {
-            format!("seed {}", of.first_seed)
-        } else {
-            format!("seeds {}..{}", of.first_seed, of.first_seed.saturating_add(of.seeds))
+    let mut grid = all.head("");
+    push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
+
+    // A leader is of no use if it serves nobody, so the clients come first.
+    push_figure(&mut grid, all, of, CLIENT_AVAILABILITY);
+    for metric in [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES, COLD_START, FAILOVER, UNFINISHED_FAILOVERS]
+    {
+        let values = |name: &&str| {
+            let verdict = verdicts.iter().find(|verdict| verdict.implementation == *name)?;
+            Some(verdict.comparison.metrics.iter().find(|change| change.metric == metric)?.values)
         };
-        self.heading(&of.scenario, &format!("{}, {seeds}", of.file));
-        if !of.about.is_empty() {
-            self.paragraph(&of.about, FAINT);
-        }
-        for verdict in verdicts.iter().filter(|_| of.seeds >= FEWEST as u64) {
-            self.verdict_on(
-                verdict.implementation,
-                all.implementations[0],
-                verdict.ranking,
-                &verdict.comparison,
-            );
-        }
-        self.yardstick(verdicts.first().and_then(|verdict| verdict.comparison.yardstick));
-
-        let mut grid = all.head("");
-        push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
-
-        // A leader is of no use if it serves nobody, so the clients come first.
-        push_figure(&mut grid, all, of, CLIENT_AVAILABILITY);
-        for metric in
-            [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES, COLD_START, FAILOVER, UNFINISHED_FAILOVERS]
-        {
-            let values = |name: &&str| {
-                let verdict = verdicts.iter().find(|verdict| verdict.implementation == *name)?;
-                Some(verdict.comparison.metrics.iter().find(|change| change.metric == metric)?.values)
-            };
-            let Some(any) = all.implementations.iter().find_map(values) else { continue };
-            let others = all.implementations[1..].iter().map(values);
-            let others = others.map(|values| values.map_or("-".into(), |values| metric.text(values.new)));
-            grid.rows.push([metric.name.into(), metric.text(any.old)].into_iter().chain(others).collect());
-        }
-        for (metric, _) in FIGURES.into_iter().filter(|(metric, _)| *metric != CLIENT_AVAILABILITY) {
-            push_figure(&mut grid, all, of, metric);
-        }
-        self.grid(grid);
-
-        for (name, cell) in all.implementations.iter().zip(&of.cells) {
-            self.reasons(name, cell);
-        }
-        if let ([first, ..], [Cell::CannotExpress(_), ..]) = (&all.implementations[..], &of.cells[..]) {
-            let text = format!("{first} has no runs here, so there is no comparison with it.");
-            self.paragraph(&text, FAINT);
-        }
+        let Some(any) = all.implementations.iter().find_map(values) else { continue };
+        let others = all.implementations[1..].iter().map(values);
+        let others = others.map(|values| values.map_or("-".into(), |values| metric.text(values.new)));
+        grid.rows.push([metric.name.into(), metric.text(any.old)].into_iter().chain(others).collect());
     }
+    for (metric, _) in FIGURES.into_iter().filter(|(metric, _)| *metric != CLIENT_AVAILABILITY) {
+        push_figure(&mut grid, all, of, metric);
+    }
+    page.grid(grid);
 
-    /// Why runs did not pass, and how to repeat one.
-    fn reasons(&mut self, name: &str, cell: &Cell) {
-        match cell {
-            Cell::CannotExpress(all) => {
-                for feature in all {
-                    self.paragraph(&format!("{name} can't express {feature}."), FAINT);
-                }
+    for (name, cell) in all.implementations.iter().zip(&of.cells) {
+        show_reasons(page, name, cell);
+    }
+    if let ([first, ..], [Cell::CannotExpress(_), ..]) = (&all.implementations[..], &of.cells[..]) {
+        let text = format!("{first} has no runs here, so there is no comparison with it.");
+        page.paragraph(&text, FAINT);
+    }
+}
+
+/// Why runs did not pass, and how to repeat one.
+fn show_reasons(page: &mut Page<'_>, name: &str, cell: &Cell) {
+    match cell {
+        Cell::CannotExpress(all) => {
+            for feature in all {
+                page.paragraph(&format!("{name} can't express {feature}."), FAINT);
             }
-            Cell::Runs(runs) => {
-                for group in &runs.verdicts {
-                    let Some(reason) = &group.reason else { continue };
-                    let seeds = seeds(&group.seeds);
-                    self.paragraph(&format!("{name}: {} with {seeds}{reason}", group.verdict), FAINT);
-                    if let Some(replay) = &group.replay {
-                        self.command("replay", replay);
-                    }
+        }
+        Cell::Runs(runs) => {
+            for group in &runs.verdicts {
+                let Some(reason) = &group.reason else { continue };
+                let seeds = seeds(&group.seeds);
+                page.paragraph(&format!("{name}: {} with {seeds}{reason}", group.verdict), FAINT);
+                if let Some(replay) = &group.replay {
+                    show_command(page, "replay", replay);
                 }
             }
         }
     }
+}
 
-    /// A command on a line of its own, so that it can be copied.
-    fn command(&mut self, what: &str, command: &str) {
-        self.add_as(
-            Block::Paragraph(format!("{what}: {}", as_code(command)), FAINT),
-            &format!("  {what}: {command}\n"),
-        );
-    }
+/// A command on a line of its own, so that it can be copied.
+fn show_command(page: &mut Page<'_>, what: &str, command: &str) {
+    page.add_as(
+        Block::Paragraph(format!("{what}: {}", as_code(command)), FAINT),
+        &format!("  {what}: {command}\n"),
+    );
+}
 
-    /// The legend below the tables. Which intervals they have depends on the number of seeds.
-    fn what_it_means(&mut self, of: &Comparison) {
-        let first = of.implementations.first().unwrap_or(&"");
-        let most = of.scenarios.iter().map(|scenario| scenario.seeds).max().unwrap_or(0) as usize;
+/// The legend below the tables. Which intervals they have depends on the number of seeds.
+fn show_what_it_means(page: &mut Page<'_>, of: &Comparison) {
+    let first = of.implementations.first().unwrap_or(&"");
+    let most = of.scenarios.iter().map(|scenario| scenario.seeds).max().unwrap_or(0) as usize;
 
-        let means = if most < statistics::FEWEST {
-            format!("Means; their 95 % confidence intervals need {} seeds.", statistics::FEWEST)
-        } else {
-            "Means with 95 % confidence intervals.".to_owned()
-        };
-        let note = if most < FEWEST {
-            format!("Fewer than {FEWEST} seeds give no interval; differences may be chance.")
-        } else if !of.scenarios.iter().any(OfScenario::is_held_against_the_first) {
-            means
-        } else {
-            format!(
-                "{means} against {first}: the mean difference over pairs with the same seed, with its interval; no clear change: it \
+    let means = if most < statistics::FEWEST {
+        format!("Means; their 95 % confidence intervals need {} seeds.", statistics::FEWEST)
+    } else {
+        "Means with 95 % confidence intervals.".to_owned()
+    };
+    let note = if most < FEWEST {
+        format!("Fewer than {FEWEST} seeds give no interval; differences may be chance.")
+    } else if !of.scenarios.iter().any(OfScenario::is_held_against_the_first) {
+        means
+    } else {
+        format!(
+            "{means} against {first}: the mean difference over pairs with the same seed, with its interval; no clear change: it \
                  may be chance."
-            )
-        };
-        self.paragraph(&note, FAINT);
-    }
+        )
+    };
+    page.paragraph(&note, FAINT);
 }
 
 /// Adds the rows of a figure: its value and its difference from the first implementation, each with an
@@ -241,7 +233,11 @@ fn push_figure(grid: &mut Grid, all: &Comparison, scenario: &OfScenario, metric:
     push_known(grid, &against_first, &results, "", |result| Some(versus(metric, result.against?)));
     push_known(grid, "  95 %", &results, "", |result| {
         let interval = result.against?.interval.filter(has_width)?;
-        Some(plain(format!("{} to {}", metric.difference(interval.low), metric.difference(interval.high))))
+        Some(plain(format!(
+            "{} to {}",
+            difference_text(metric, interval.low),
+            difference_text(metric, interval.high)
+        )))
     });
 }
 
@@ -343,7 +339,7 @@ fn seeds(all: &[u64]) -> String {
 
 /// A difference and its conclusion.
 fn versus(metric: Metric, of: Against) -> (String, Style) {
-    let difference = metric.difference(of.difference);
+    let difference = difference_text(metric, of.difference);
     match of.ruling {
         Ruling::Same => ("the same".into(), FAINT),
         Ruling::TooFew => (difference, FAINT),

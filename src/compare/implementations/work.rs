@@ -1,14 +1,14 @@
 //! Makes the runs of a comparison.
 
 use super::comparison::{AgainstFirst, Cell, Comparison, OfRuns, OfScenario};
-use crate::experiment::ranking::{Combination, Setup, Sweep, rank_pair};
-use crate::experiment::{self, Runner, Trial, Trials, Yardstick, tested};
-use crate::render::batch::sweep::opening;
-use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
+use squall_experiment::ranking::{Combination, Setup, Sweep, rank_pair};
+use squall_experiment::{Runner, Trial, Trials, Yardstick, tested};
 use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::{arguments_for, program_for, shell_word};
 use squall_language::adapters;
+use squall_render::batch::sweep::opening;
+use squall_render::batch::{Lacking, lacking};
 use std::ops::Range;
 
 /// A scenario to compare the implementations by.
@@ -107,7 +107,7 @@ impl<'a> Work<'a> {
         let mut verdicts = Vec::new();
         for (place, Pairing { file, plan, .. }) in self.pairings.iter().enumerate() {
             let first = place - place % self.implementations.len();
-            let comparison = experiment::Comparison::new(&trials[first], &trials[place]);
+            let comparison = squall_experiment::Comparison::new(&trials[first], &trials[place]);
             if place > first && !comparison.metrics.is_empty() {
                 let implementation = plan.cluster.implementation.name();
                 let sides = [&trials[first], &trials[place]];
@@ -196,9 +196,9 @@ impl<'a> Work<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::Ruling;
-    use crate::experiment::metric::LEADERLESS;
-    use crate::render::page::FILED;
+    use squall_experiment::Ruling;
+    use squall_experiment::metric::LEADERLESS;
+    use squall_render::page::FILED;
 
     /// An interrupted comparison covers only seeds that all implementations have run.
     #[test]

@@ -11,12 +11,12 @@
 
 use super::html::picture;
 use super::{Results, csv, html, json, markdown, render};
-use crate::render::json_document::indented;
-use crate::render::page::FILED;
-use crate::system::files::{create_folder, together, write_file};
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Study;
+use squall_render::json_document::indented;
+use squall_render::page::FILED;
+use squall_system::files::{create_folder, together, write_file};
 use std::fs;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_128;

@@ -5,10 +5,10 @@ use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Results};
 use super::summary::opening;
 use super::text::{notes, size, table};
-use crate::render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
-use crate::render::times::short_ns;
 use maud::{Html, html};
 use squall_judges::report::format::{count, counted};
+use squall_render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
+use squall_render::times::short_ns;
 
 /// Number of charts for a quantity, and how many are visible without a click.
 const PICTURES: usize = 24;
@@ -155,9 +155,9 @@ mod tests {
     use super::super::quantity::quantities;
     use super::super::results::Figures;
     use super::*;
-    use crate::experiment::ranking::{Checked, Setup};
-    use crate::render::tests::pages::{is_well_formed, stands_alone};
+    use crate::markup::{is_well_formed, stands_alone};
     use squall_core::plan::Measure;
+    use squall_experiment::ranking::{Checked, Setup};
     use std::collections::BTreeMap;
 
     /// Results of a grid with these numbers of values on its axes.

@@ -1,10 +1,10 @@
 //! The quantities that a study measures.
 
-use crate::experiment::Trial;
-use crate::experiment::metric::{self, Metric, Unit};
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Measure;
 use squall_core::time::Duration;
+use squall_experiment::Trial;
+use squall_experiment::metric::{self, Metric, Unit};
 use squall_fuzzer::study::WatchedElection;
 
 /// What kind of number a quantity is.

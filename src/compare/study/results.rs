@@ -10,13 +10,13 @@
 
 use super::quantity::{FAILOVER, Kind, Quantity, TOTAL, quantities};
 use super::samples::{Flaw, Samples};
-use crate::experiment::ranking::{Checked, Setup};
-use crate::experiment::{Tested, tested};
 use serde::{Serialize, Serializer};
 use squall_core::plan::{Cell, Implementation, Measure, Study};
 use squall_core::statistics::{
     FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95, has_percentile, mean, nearest_rank,
 };
+use squall_experiment::ranking::{Checked, Setup};
+use squall_experiment::{Tested, tested};
 use squall_judges::report::{RunVerdict, parameters};
 use std::collections::BTreeMap;
 

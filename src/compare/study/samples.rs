@@ -1,11 +1,11 @@
 //! The values of a cell's trials.
 
 use super::quantity::quantities;
-use crate::experiment::Trial;
-use crate::system::build;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::{Cell, Study};
+use squall_experiment::Trial;
 use squall_judges::report::RunVerdict;
+use squall_system::build;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_128;
 

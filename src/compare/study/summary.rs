@@ -3,15 +3,15 @@
 use super::quantity::{FAILOVER, FIRST_SPLIT, PER_RATE, SPLIT_VOTES, TOTAL};
 use super::results::{CellResult, Results};
 use super::samples::Flaw;
-use crate::experiment::Metric;
-use crate::experiment::metric::{
+use squall_experiment::Metric;
+use squall_experiment::metric::{
     self, FAILED_RUNS, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, UNSAFE_RUNS, Unit, WHOLE,
 };
-use crate::experiment::ranking::{Checked, Combination, Sweep};
-use crate::render::batch::sweep::SweepReport;
-use crate::render::page::{Block, NO_KINDS, Page, blocks};
+use squall_experiment::ranking::{Checked, Combination, Sweep};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::count;
+use squall_render::batch::sweep::SweepReport;
+use squall_render::page::{Block, NO_KINDS, Page, blocks};
 
 /// The table on a page has this many rows.
 const ROWS: usize = 100;

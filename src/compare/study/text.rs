@@ -5,12 +5,11 @@ use super::quantity::Quantity;
 use super::results::{CellResult, Results};
 use super::samples::Flaw;
 use super::summary::{show_tested, summary};
-use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
-use crate::render::text::Form;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
-use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted};
-use squall_judges::report::with_other;
+use squall_judges::report::{RunVerdict, with_other};
+use squall_render::page::{FAINT, Grid, ODD, Page, WIDE};
+use squall_render::text::Form;
 use std::cmp::Reverse;
 
 /// The summary names the unsafe cells. This many of them also get a seed.

@@ -1,17 +1,17 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
 use super::samples::{Samples, key, key_with};
-use crate::experiment::Trial;
-use crate::system::files::{create_folder, write_file};
-use crate::system::{build, files};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Measure, Study};
 use squall_core::time::Duration;
+use squall_experiment::Trial;
 use squall_fuzzer::runner::{Progress, judged_trial, watched_trial};
 use squall_fuzzer::study::Measured;
 use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
+use squall_system::files::{create_folder, write_file};
+use squall_system::{build, files};
 use std::collections::BTreeMap;
 use std::fs;
 use std::ops::Range;

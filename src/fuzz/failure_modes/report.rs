@@ -6,24 +6,24 @@ use super::fix::{Planning, Task};
 use super::gate::mostly_have_few_runs;
 use super::saved::Origin;
 use super::{Gate, SavedTable, TableBaseline};
-use crate::experiment::Runner;
-use crate::experiment::verdict::Total;
-use crate::import::spelling;
-use crate::render::ci::Cases;
-use crate::system::files::kinds::Kind;
-use crate::system::files::seal::{sealed, sealed_plan};
-use crate::system::files::uses::Files;
-use crate::system::files::{create_folder, folder_of, write_file};
 use anyhow::Context;
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
+use squall_experiment::Runner;
+use squall_experiment::verdict::Total;
 use squall_fuzzer::failure_modes::{
     ClusterUnderTest, Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Revision, Row, RowId,
     RowStatus, Table, not_tested, verdict_of_table,
 };
+use squall_import::spelling;
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
+use squall_render::ci::Cases;
+use squall_system::files::kinds::Kind;
+use squall_system::files::seal::{sealed, sealed_plan};
+use squall_system::files::uses::Files;
+use squall_system::files::{create_folder, folder_of, write_file};
 use std::fs;
 use std::path::{Path, PathBuf};
 

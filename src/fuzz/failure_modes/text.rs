@@ -8,15 +8,16 @@ use super::notes::{
     allowed_cell, is_counted, label, listed_modes, names, repeated_elections, sequential_caller,
 };
 use super::page::Content;
-use crate::experiment::metric::LONGEST_OUTAGE;
-use crate::render::page::{
-    BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks, capitalised,
-};
-use crate::render::verdict_words;
 use anstyle::Style;
+use squall_experiment::metric::LONGEST_OUTAGE;
 use squall_fuzzer::failure_modes::{Row, RowId, RowStatus, ServiceGrade};
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
+use squall_render::batch::total_text_as;
+use squall_render::page::{
+    BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks, capitalised,
+};
+use squall_render::verdict_words;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -87,7 +88,7 @@ impl TableReport<'_> {
         html.iter().for_each(|file| page.copyable("the page", &shell_word(&file.to_string_lossy())));
 
         let words = Some(self.verdict_words());
-        page.text + &self.total().render_as(words.as_deref(), form)
+        page.text + &total_text_as(&self.total(), words.as_deref(), form)
     }
 
     /// The title and the content of a page.

@@ -3,21 +3,23 @@
 use super::notes::{label, listed_modes, names};
 use super::text::{failures, time};
 use super::{Difference, SavedTable, TableReport};
-use crate::experiment::guarantees::Guarantees;
-use crate::experiment::metric::{
-    CLIENT_AVAILABILITY, LONGEST_OUTAGE, MEAN_WAIT, MISSED_GOAL, THROUGHPUT, UNSAFE_RUNS,
-};
-use crate::experiment::ranking::{Combination, Setup, Sweep};
-use crate::experiment::verdict::Total;
-use crate::experiment::{Metric, Ruling};
-use crate::render::batch::sweep::sentences;
-use crate::render::page::{BAD, Block, Detail, FAINT, Form, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
-use crate::render::verdict_words;
 use anstyle::Style;
 use serde::Serialize;
+use squall_experiment::guarantees::Guarantees;
+use squall_experiment::metric::{
+    CLIENT_AVAILABILITY, LONGEST_OUTAGE, MEAN_WAIT, MISSED_GOAL, THROUGHPUT, UNSAFE_RUNS,
+};
+use squall_experiment::ranking::{Combination, Setup, Sweep};
+use squall_experiment::verdict::Total;
+use squall_experiment::{Metric, Ruling};
 use squall_fuzzer::failure_modes::{Figure, Row, RowId};
 use squall_judges::report::{RunVerdict, shell_word};
 use squall_language::scenario::Assignment;
+use squall_render::batch::sweep::sentences;
+use squall_render::batch::total_text_as;
+use squall_render::comparison::guarantee_risk;
+use squall_render::page::{BAD, Block, Detail, FAINT, Form, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
+use squall_render::verdict_words;
 use std::cmp::Reverse;
 use std::path::Path;
 
@@ -165,7 +167,7 @@ impl<'a> Variants<'a> {
         total.runs = self.tables().map(|table| table.total().runs).sum();
         total.failed = self.tables().map(|table| table.total().failed).sum();
         let words = self.undone.map(|why| verdict_words(total.verdict, Some(why)));
-        let last_lines = total.render_as(words.as_deref(), form);
+        let last_lines = total_text_as(&total, words.as_deref(), form);
 
         let screen = Page::screen(form, &last_lines, |page, most| {
             self.fill(page, if detail == Detail::Full { usize::MAX } else { most });
@@ -248,8 +250,9 @@ impl Variant<'_> {
     fn against(&self, first: &Self) -> String {
         // Better figures must not read as advice to give up a guarantee.
         let given_up = self.setup.guarantees.given_up([&first.setup.guarantees]);
-        let risk =
-            given_up.first().map_or(String::new(), |guarantee| format!("; it {}", guarantee.risk()[0]));
+        let risk = given_up
+            .first()
+            .map_or(String::new(), |guarantee| format!("; it {}", guarantee_risk(*guarantee)[0]));
 
         let first = &first.values;
         let clause = |(word, rows): (&str, &Vec<RowId>)| {

@@ -5,11 +5,11 @@
 //! gives the cure.
 
 use super::summary::{comment, heading};
-use crate::render::page::{FAINT, Form, Grid, Page};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_judges::report::format::counted;
 use squall_language::scenario::{self, shipped};
+use squall_render::page::{FAINT, Form, Grid, Page};
 use std::collections::BTreeSet;
 
 /// Words that a search ignores.

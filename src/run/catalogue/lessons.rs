@@ -1,11 +1,11 @@
 //! One page that teaches Raft by recorded runs.
 
-use crate::render::run_page::sheet;
 use anyhow::anyhow;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, shipped};
 use squall_page::{Lesson, Recorder};
+use squall_render::run_page::sheet;
 
 /// A scenario that comes with Squall, how much of it is shown, and what it teaches.
 const LESSONS: [(&str, Duration, Lesson); 10] = [

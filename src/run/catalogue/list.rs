@@ -3,7 +3,6 @@
 use super::names::ANY;
 use super::summary::summary;
 use super::topics::{TOPICS, files_in};
-use crate::render::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Cluster;
@@ -12,6 +11,7 @@ use squall_judges::report::format::wrap;
 use squall_language::scenario;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
+use squall_render::page::{FAINT, Form, Grid, Page, TITLE};
 use std::num::NonZeroU32;
 
 /// The scenarios to begin with.
@@ -160,8 +160,8 @@ fn folder(shipped: &Entry) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::page::FILED;
     use crate::run::catalogue::topics::{folder_named, folders};
+    use squall_render::page::FILED;
 
     const NARROW: Form<'static> = Form { width: 80, ..FILED };
 

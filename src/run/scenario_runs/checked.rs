@@ -1,12 +1,12 @@
 //! One run of a scenario file, with the check that it is deterministic.
 
 use super::work::Scenario;
-use crate::system::second_process::Again;
 use squall_core::check::Verdict;
 use squall_fuzzer::runner::{self, Checkpoints, JudgedRun, Run};
 use squall_judges::report::{
     Assessment, ComparableService, Coverage, Effect, Inquiries, Judges, Reached, Report, Timeline,
 };
+use squall_system::second_process::Again;
 
 /// A run with the observers whose results go into its report.
 ///
@@ -90,7 +90,7 @@ impl<'plan> CheckedRun<'plan> {
         };
         let mut report = run.report_from(assessed, inquiries);
         if is_shown {
-            report.tested = crate::experiment::tested(plan);
+            report.tested = squall_experiment::tested(plan);
         }
         Reported { report, judges: run.judges, trouble }
     }

@@ -2,19 +2,20 @@
 
 use super::checked::{CheckedRun, Reported};
 use super::work::{Scenario, Work};
-use crate::experiment::batch::{Batch, Figures};
-use crate::experiment::verdict::{Allowance, Total};
-use crate::render::batch::SideBySide;
-use crate::render::ci::{Annotations, Cases};
-use crate::render::report_files::{write_batch, write_not_run, write_run_report};
-use crate::render::{json, run_page};
-use crate::system::files;
-use crate::system::second_process::Again;
-use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
+use squall_experiment::batch::{Batch, Figures};
+use squall_experiment::verdict::{Allowance, Total};
 use squall_judges::report::format::counted;
 use squall_judges::report::{Effect, Interruption, Report, Timeline, arguments_for, with_other};
 use squall_page::Recorder;
+use squall_render::batch::SideBySide;
+use squall_render::batch::allowance::allowance_words;
+use squall_render::ci::{Annotations, Cases};
+use squall_render::report_files::{write_batch, write_not_run, write_run_report};
+use squall_render::{json, run_page};
+use squall_system::files;
+use squall_system::second_process::Again;
+use squall_system::stopwatch::Stopwatch;
 use std::path::Path;
 use std::time::Duration;
 
@@ -211,7 +212,7 @@ impl<'a> Results<'a> {
 
         let lacking = batch.outcomes.conclude(self.work.seeds()).map(str::to_owned);
         self.total.verdict = self.total.verdict.max(batch.total().verdict);
-        if let Some(words) = batch.outcomes.allowance.and_then(Allowance::words) {
+        if let Some(words) = batch.outcomes.allowance.and_then(allowance_words) {
             self.cases.apply_allowance(batch.total().passes(), &words);
         }
         if let Some(why) = lacking {

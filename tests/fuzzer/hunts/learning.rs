@@ -3,15 +3,15 @@
 use super::reads_back;
 use crate::common::some_of;
 use crate::hunt::{profile, shipped};
-use squall::internal::Sample;
-use squall::internal::gallery::race;
 use squall::testing::Storm;
+use squall_campaign::Sample;
 use squall_core::plan::{Action, Plan, Target};
 use squall_core::replica::Bug;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Body;
 use squall_fuzzer::fuzz::{SERIES, Strategy};
 use squall_fuzzer::runner::{Hunt, RandomRun};
+use squall_gallery::race;
 use squall_language::scenario::shipped::profiles;
 
 #[test]

@@ -13,7 +13,7 @@ mod scripted;
 use crate::common::some_of;
 use crate::hunt;
 use hunt::{profile, sample, shipped};
-use squall::internal::{Campaign, Shard};
+use squall_campaign::{Campaign, Shard};
 use squall_core::plan::{Action, Expectation, Implementation, Integrity, Plan, Profile};
 use squall_core::replica::Bug;
 use squall_core::rng::{Stream, below};

@@ -327,7 +327,7 @@ fn only_a_leader_with_a_quorum_of_its_own_is_a_rival() {
     assert_eq!(rivals(forced), [(1, 10_000_000_000)]);
     assert_eq!(rivals(&format!(r#"{forced}, (at: "5s", do: Crash(Node(2)))"#)), [(1, 5_000_000_000)]);
     let in_json = |faults: &str| {
-        let run = squall::internal::json::element(&report(&situation("", faults, ""), 0));
+        let run = squall_render::json::element(&report(&situation("", faults, ""), 0));
         run.parse::<serde_json::Value>().expect("JSON").get("rivals").cloned()
     };
     let rival = &in_json(forced).expect("rivals")[0];
@@ -424,8 +424,8 @@ fn records_stand_under_the_violation_that_they_led_to() {
     let faults = r#"(at: "2s", for: "2s", do: DiskStall(Nodes([2, 3]))),
         (at: "3s", for: "1s", do: Crash(Nodes([2, 3]))), (at: "3s", do: Crash(Node(1)))"#;
     let report = report_of(&situation("bug: AckBeforeFlush", faults, ""));
-    let form = squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-    let text = squall::internal::text::brief(&report, &form);
+    let form = squall_render::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+    let text = squall_render::text::brief(&report, &form);
     let places = ["of durable commit", "n1 knows entry", "of leader completeness"].map(|it| text.find(it));
     assert!(places[0].is_some() && places.is_sorted(), "{text}");
 }

@@ -101,9 +101,8 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
                 .map(|it| format!("{}: {}", it.text, it.why));
         }
         if key == "report" {
-            let form =
-                squall::internal::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-            let text = squall::internal::text::brief(&report, &form);
+            let form = squall_render::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+            let text = squall_render::text::brief(&report, &form);
             return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
                 .filter(|found| !found.contains(wanted));
         }

@@ -5,7 +5,7 @@
 
 use super::module_copy::ModuleCopy;
 use super::{MODULE, SQUALL};
-use squall::cli::lab::Trouble;
+use squall_system::lab::Trouble;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, io};

@@ -19,9 +19,9 @@ use crate::go::toolchain::{Build, Go};
 use crate::module::{Loaded, Start};
 use crate::software::Guest;
 use entry::Entry;
-use squall::cli::lab::Trouble;
 use squall_core::property::Property;
 use squall_fuzzer::runner::Progress;
+use squall_system::lab::Trouble;
 use std::io::Write;
 use std::path::Path;
 use xxhash_rust::xxh3::xxh3_64;
@@ -74,10 +74,8 @@ pub(crate) fn build(folder: &Path) -> Result<Guest, String> {
 }
 
 fn message_of(trouble: Trouble) -> String {
-    match trouble {
-        Trouble::BadInput(message) | Trouble::Failed(message) => message,
-        other => format!("{other:?}"),
-    }
+    let (Trouble::BadInput(message) | Trouble::Failed(message)) = trouble;
+    message
 }
 
 /// Whether the code speaks of snapshots or compaction. In other code, a log that loses its beginning is a

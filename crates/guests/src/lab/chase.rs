@@ -8,10 +8,10 @@ use super::drills::prolonged;
 use super::event::{Area, Event, Kind};
 use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
 use super::run::{Run, SUFFIX_KEPT};
-use squall::cli::lab::Part;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, End, Plan, Request, Shape, Target};
 use squall_core::time::{Duration, Time};
+use squall_system::lab::Part;
 
 /// Puts a fault just before or just after a step.
 const INSTANT: Duration = Duration::from_micros(1);

@@ -8,9 +8,9 @@ use super::parts::name_of;
 use super::text::{BAD, GOOD, ODD, TITLE, Text, without_colours};
 use anstyle::Style;
 use serde_json::{Value, json};
-use squall::cli::lab::Part;
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::counted;
+use squall_system::lab::Part;
 
 /// What has become of a part.
 pub(super) struct Outcome {

@@ -16,10 +16,10 @@ use super::storms::Storms;
 use super::survey::Harness;
 use prospect::RUNS;
 use scripts::{TESTS, Test};
-use squall::cli::lab::{Part, Trouble};
 use squall_core::plan::{Action, Plan};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::RunVerdict;
+use squall_system::lab::{Part, Trouble};
 use std::collections::BTreeMap;
 use tester::{Ending, Symptom};
 
@@ -70,7 +70,7 @@ impl Player<'_> {
     }
 
     fn has_to_stop(&self) -> bool {
-        self.fuel_left() == 0 || squall::internal::was_interrupted()
+        self.fuel_left() == 0 || squall_system::files::was_interrupted()
     }
 
     /// Plays a test with its next seed, and counts the run in its prospect unless it has to stop.

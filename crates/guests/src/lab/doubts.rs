@@ -9,7 +9,7 @@ use super::hunt::{FailingSeed, Hunt, Hunted, Seen};
 use super::introduction::loss_without;
 use super::run::run;
 use super::survey::{Harness, Survey};
-use squall::cli::lab::Trouble;
+use squall_system::lab::Trouble;
 
 impl Lab<'_> {
     /// Makes a hunt, and makes it again for each field that turns out to be misread.

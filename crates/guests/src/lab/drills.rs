@@ -8,11 +8,11 @@
 
 use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
 use super::progress::AGREEMENT_WITHIN;
-use squall::cli::lab::Part;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, End, Plan, Request, Target};
 use squall_core::rng::{Distribution, Expansion, Rate, below};
 use squall_core::time::{Duration, Time};
+use squall_system::lab::Part;
 use std::num::NonZeroU32;
 use std::ops::Range;
 

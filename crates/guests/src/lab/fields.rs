@@ -1,7 +1,7 @@
 //! The state of a Raft that the harness looks for among a solution's fields, and the option `--field`, by
 //! which the user names such a field instead.
 
-use squall::cli::lab::Trouble;
+use squall_system::lab::Trouble;
 use std::collections::BTreeMap;
 
 /// The state that the harness looks for. `base` is the index at which a log begins after a snapshot.

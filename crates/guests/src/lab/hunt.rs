@@ -7,10 +7,11 @@ use super::run::{Failure, Run, run};
 use super::solution::Year;
 use super::storms::suits_the_lab;
 use super::trials::{Trials, Tried};
-use squall::cli::lab::{Part, unless_interrupted};
 use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::{Shrink, Trial};
 use squall_fuzzer::runner::{self, Progress};
+use squall_system::files::unless_interrupted;
+use squall_system::lab::Part;
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::ops::{ControlFlow, Range};
@@ -120,7 +121,7 @@ impl Hunt {
             }
 
             let is_over = trouble.is_some() || hunted.failing_seed.is_some() || self.has_enough(&hunted);
-            if is_over || squall::internal::was_interrupted() {
+            if is_over || squall_system::files::was_interrupted() {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
@@ -221,7 +222,7 @@ pub(super) fn shrink(original: &Tried) -> Plan {
     Shrink::new(script.clone(), failure, &mut attempt, &mut ignore_progress)
         .resolved_from(&original.plan)
         .within(SHRINK_EVENTS)
-        .until(&squall::internal::was_interrupted)
+        .until(&squall_system::files::was_interrupted)
         .finish()
         .plan
 }

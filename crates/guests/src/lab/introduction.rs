@@ -3,7 +3,7 @@
 use super::Lab;
 use super::fields::FIELDS;
 use super::survey::Absence;
-use squall::cli::lab::{Part, Trouble};
+use squall_system::lab::{Part, Trouble};
 
 /// What can't be judged without the log.
 const LOG_RULES: &str =

@@ -57,9 +57,9 @@ use conclusion::{Conclusion, Outcome};
 use hunt::{Hunt, Seen, now};
 use parts::{PARTS, share_of_time};
 use solution::Solution;
-use squall::cli::lab::{Arguments, Part, Terminal, Trouble};
 use squall_core::time::Duration;
 use squall_judges::report::RunVerdict;
+use squall_system::lab::{Part, Request, Terminal, Trouble};
 use std::time::Instant;
 use storms::Storms;
 use survey::{Harness, Survey};
@@ -71,8 +71,8 @@ const USUAL_TIME: Duration = Duration::from_secs(60);
 
 /// One call of the command.
 struct Lab<'a> {
-    arguments: &'a Arguments,
-    terminal: &'a Terminal<'a>,
+    request: &'a Request,
+    terminal: &'a dyn Terminal,
     solution: Solution,
     survey: Survey,
 }
@@ -81,24 +81,24 @@ struct Lab<'a> {
 ///
 /// # Errors
 /// If the solution can't be built or started, or a file can't be written.
-pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict, Trouble> {
+pub fn lab(request: &Request, terminal: &dyn Terminal) -> Result<RunVerdict, Trouble> {
     let start = now();
 
     // The arguments are checked first, since the build takes seconds.
-    let named_fields = fields::named_fields(&arguments.field)?;
-    let folder = solution::locate(&arguments.path).map_err(Trouble::BadInput)?;
+    let named_fields = fields::named_fields(&request.field)?;
+    let folder = solution::locate(&request.path).map_err(Trouble::BadInput)?;
 
     let go = Go::find()?;
     let solution = Solution::read(folder, &go).map_err(Trouble::BadInput)?;
     let module = solution.build(&go)?;
-    let survey = Survey::new(&module, &solution, &named_fields, planned_use(arguments))?;
+    let survey = Survey::new(&module, &solution, &named_fields, planned_use(request))?;
 
-    let mut lab = Lab { arguments, terminal, solution, survey };
-    if arguments.play.is_some() {
+    let mut lab = Lab { request, terminal, solution, survey };
+    if request.play {
         return lab.play();
     }
 
-    squall::internal::report_when_interrupted();
+    squall_system::files::report_when_interrupted();
     lab.introduce()?;
     let mut conclusion = lab.test_parts(start)?;
     lab.report(&mut conclusion)?;
@@ -106,11 +106,11 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
 }
 
 /// The real time for which the solution is expected to run. Chosen seeds count as a usual test.
-fn planned_use(arguments: &Arguments) -> std::time::Duration {
-    if arguments.play.is_some() {
+fn planned_use(request: &Request) -> std::time::Duration {
+    if request.play {
         return std::time::Duration::MAX;
     }
-    std::time::Duration::from_nanos(arguments.time.unwrap_or(USUAL_TIME).nanos())
+    std::time::Duration::from_nanos(request.time.unwrap_or(USUAL_TIME).nanos())
 }
 
 impl Lab<'_> {
@@ -118,14 +118,14 @@ impl Lab<'_> {
     fn play(&self) -> Result<RunVerdict, Trouble> {
         let part = self.testable_parts().last().unwrap_or(Part::Elections);
         let software = self.survey.software(part, Harness::CALM)?;
-        self.terminal.play(self.arguments, software, storms::objection)?;
+        self.terminal.play(software, storms::objection)?;
         Ok(RunVerdict::Pass)
     }
 
     /// Tests the parts in their order up to the first failure, and prints a line for each.
     fn test_parts(&mut self, start_of_command: Instant) -> Result<Conclusion, Trouble> {
         // The usual minute includes the build. A time that the user has named is all for the runs.
-        let start = if self.arguments.time.is_some() { now() } else { start_of_command };
+        let start = if self.request.time.is_some() { now() } else { start_of_command };
         let end_of_test =
             self.time_limit().map(|limit| start + std::time::Duration::from_nanos(limit.nanos()));
 
@@ -135,7 +135,7 @@ impl Lab<'_> {
         for part in Vec::from_iter(self.wanted_parts()) {
             let outcome = if let Some(why) = self.obstacle(part) {
                 Outcome::not_tested(part, why)
-            } else if failing_seed.is_some() || squall::internal::was_interrupted() {
+            } else if failing_seed.is_some() || squall_system::files::was_interrupted() {
                 Outcome::not_tested(part, "not tried")
             } else {
                 let hunt = self.hunt(part, end_of_test);
@@ -154,7 +154,7 @@ impl Lab<'_> {
         // A failure is worth its report also after an interruption. The absence of one would mean nothing.
         let failure = match failing_seed {
             Some(failing_seed) => Some(self.failure(&failing_seed)?),
-            None if squall::internal::was_interrupted() => {
+            None if squall_system::files::was_interrupted() => {
                 return Err(Trouble::Failed("interrupted before the test was over".into()));
             }
             None => None,
@@ -169,7 +169,7 @@ impl Lab<'_> {
 
     /// The parts that the user has asked for: one, or all.
     fn wanted_parts(&self) -> impl Iterator<Item = Part> {
-        PARTS.into_iter().filter(|part| self.arguments.part.is_none_or(|wanted| wanted == *part))
+        PARTS.into_iter().filter(|part| self.request.part.is_none_or(|wanted| wanted == *part))
     }
 
     /// Those of them that can be tested.
@@ -190,8 +190,8 @@ impl Lab<'_> {
 
     /// The real time that all hunts together may take; `None` if only the user's seeds limit them.
     fn time_limit(&self) -> Option<Duration> {
-        let has_seeds = self.arguments.seed.is_some() || self.arguments.seeds.is_some();
-        if has_seeds { self.arguments.time } else { Some(self.arguments.time.unwrap_or(USUAL_TIME)) }
+        let has_seeds = self.request.seed.is_some() || self.request.seeds.is_some();
+        if has_seeds { self.request.time } else { Some(self.request.time.unwrap_or(USUAL_TIME)) }
     }
 
     /// When the time of a testable part is over, if it begins now.
@@ -205,12 +205,12 @@ impl Lab<'_> {
 
     /// The hunt in a part, which begins now.
     fn hunt(&self, part: Part, end_of_test: Option<Instant>) -> Hunt {
-        let seeds = match self.arguments.seed {
+        let seeds = match self.request.seed {
             Some(seed) => Some(seed..seed.saturating_add(1)),
-            None => self.arguments.seeds.clone(),
+            None => self.request.seeds.clone(),
         };
         let until = end_of_test.map(|end| self.end_of_part(part, end));
-        Hunt { part, year: self.solution.year, seeds, until, threads: self.arguments.threads() }
+        Hunt { part, year: self.solution.year, seeds, until, threads: self.request.threads }
     }
 
     /// The drills and storms of a part, each with the solution in its harness.
@@ -219,7 +219,7 @@ impl Lab<'_> {
             part,
             storms: Storms::new(part, self.survey.software(part, Harness::STORM)?),
             drilled: self.survey.software(part, Harness::DRILL)?,
-            is_strict: self.arguments.strict,
+            is_strict: self.request.strict,
         })
     }
 
@@ -233,15 +233,15 @@ impl Lab<'_> {
         if let Some((problem, _)) = &mut conclusion.failure {
             self.ask_course(problem)?;
         }
-        if self.arguments.json {
-            self.terminal.print_json(&conclusion.json())?;
+        if self.request.json {
+            self.terminal.print_json(&conclusion.json());
         }
         Ok(())
     }
 
     /// Prints a piece of the report, unless the JSON document has it.
     fn print_unless_json(&self, text: &Text) -> Result<(), Trouble> {
-        if self.arguments.json { Ok(()) } else { self.terminal.print(&text.lines) }
+        if self.request.json { Ok(()) } else { self.terminal.print(&text.lines) }
     }
 
     /// An empty text as wide as the terminal.

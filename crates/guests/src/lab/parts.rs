@@ -1,6 +1,6 @@
 //! The parts of the lab, which a student writes one after the other. Each builds on those before it.
 
-use squall::cli::lab::Part;
+use squall_system::lab::Part;
 
 /// The parts in their order.
 pub(super) const PARTS: [Part; 4] = [Part::Elections, Part::Log, Part::Persistence, Part::Snapshots];

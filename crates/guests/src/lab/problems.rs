@@ -1,20 +1,19 @@
 //! Turns what the hunts have found into [`Problem`]s, each with a report, files, and a command to repeat it.
 
-use super::Lab;
 use super::conclusion::{Attachment, Problem};
 use super::course::Bug;
 use super::event::Event;
 use super::finding::Finding;
 use super::hunt::{self, FailingSeed, Seen};
 use super::parts::name_of;
-use super::prints;
 use super::run::{self, Failure, Judging, Run};
 use super::survey::Harness;
 use super::text::{TITLE, seconds, server};
-use squall::cli::lab::{Part, Trouble};
+use super::{Lab, prints};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{RunVerdict, shell_word};
+use squall_system::lab::{Part, Trouble};
 
 /// How long the page of a run goes on after its problem, so that it shows the whole step.
 const PAGE_AFTER_PROBLEM: Duration = Duration::from_millis(1);
@@ -23,11 +22,11 @@ impl Lab<'_> {
     /// Shrinks a failing run, reports it, and writes its page and prints. Also returns the test's verdict.
     pub(super) fn failure(&self, failing: &FailingSeed) -> Result<(Problem, RunVerdict), Trouble> {
         let FailingSeed { part, seed, tried } = failing;
-        let plan = if self.arguments.no_shrink { tried.plan.clone() } else { hunt::shrink(tried) };
+        let plan = if self.request.no_shrink { tried.plan.clone() } else { hunt::shrink(tried) };
         let run = self.run_for_report(*part, &plan, tried.judging)?;
 
         // Whoever repeats a seed wants to know whether a change has helped, and not to wait for more.
-        let command = self.command(*part, *seed, self.arguments.strict) + " --no-shrink";
+        let command = self.command(*part, *seed, self.request.strict) + " --no-shrink";
         let mut problem = Problem::new(*part, *seed, self.text(), command);
         let Some(failure) = &run.failure else {
             problem.title =
@@ -41,7 +40,7 @@ impl Lab<'_> {
         problem.suspect = finding.suspect();
         problem.source = problem.suspect.as_deref().map_or(Vec::new(), |suspect| finding.lines_of(suspect));
 
-        if !self.arguments.no_shrink {
+        if !self.request.no_shrink {
             problem.bug = Bug::behind(*part, &run);
         }
 
@@ -159,7 +158,7 @@ impl Lab<'_> {
         }
 
         // A folder that can't be written must not hide the verdict, so the report only mentions that.
-        let file = self.arguments.out.join(name);
+        let file = self.request.out.join(name);
         let path = match self.terminal.write(&file, content) {
             Ok(()) => Ok(file.display().to_string()),
             Err(Trouble::Failed(why)) => Err(why),

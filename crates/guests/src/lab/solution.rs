@@ -18,7 +18,7 @@ use crate::go::source::{HARNESS, Source};
 use crate::go::toolchain::{Build, Go};
 use crate::go::{MODULE, files};
 use places::{Method, Places};
-use squall::cli::lab::Trouble;
+use squall_system::lab::Trouble;
 use std::path::PathBuf;
 
 /// A solution, ready to be built.

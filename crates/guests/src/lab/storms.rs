@@ -6,12 +6,12 @@
 //! seed also cuts single links and delays requests.
 
 use super::parts::name_of;
-use squall::cli::lab::Part;
 use squall_core::plan::{Action, Clients, Implementation, Mix, Plan, Profile, Rpc};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz;
 use squall_language::scenario;
+use squall_system::lab::Part;
 
 /// When the faults end, and for how long a cluster may then recover. The course's tester waits 10 s.
 pub(super) const CALM: Duration = Duration::from_secs(8);

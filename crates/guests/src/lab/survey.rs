@@ -18,7 +18,7 @@ use crate::go::findings::{Findings, findings_of};
 use crate::go::source::Source;
 use crate::module::{Loaded, Start};
 use crate::work_budget::MOST_FUEL;
-use squall::cli::lab::{Part, Trouble};
+use squall_system::lab::{Part, Trouble};
 use wasmtime::Result;
 use xxhash_rust::xxh3::xxh3_64;
 

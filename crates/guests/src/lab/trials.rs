@@ -9,9 +9,9 @@ use super::drills::{Drill, prolonged};
 use super::event::Event;
 use super::run::{Failure, Judging, Run, run};
 use super::storms::{CALM, Storms};
-use squall::cli::lab::Part;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Time;
+use squall_system::lab::Part;
 
 /// The first seeds are drills, since the course's tests are what a student meets first. After them one seed
 /// in this many is.

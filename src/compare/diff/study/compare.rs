@@ -2,13 +2,12 @@
 
 use super::read::{Cell, Columns, Measured, Study};
 use crate::compare::diff::scenario::{Parameter, parameters};
-use crate::compare::study::FAILOVER;
-use crate::compare::study::Kind;
-use crate::experiment::metric::{
+use crate::compare::study::{FAILOVER, Kind};
+use serde::Serialize;
+use squall_experiment::metric::{
     COLD_START, DOWNTIME, LONGEST_LEADERLESS, LONGEST_OUTAGE, MEAN_WAIT, TIME_WITH_SERVICE, WHOLE,
 };
-use crate::experiment::{Change, FEWEST, Metric, Pairs, Ruling, Values, Wish};
-use serde::Serialize;
+use squall_experiment::{Change, FEWEST, Metric, Pairs, Ruling, Values, Wish};
 use squall_judges::report::format::counted;
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,11 +1,12 @@
 //! The changes in a study as text.
 
 use super::compare::{NAMED, OfCell, OfQuantity, OfStudy};
-use crate::compare::diff::values::{LEGEND, points, signed};
+use crate::compare::diff::text::show_parameters_changed;
+use crate::compare::diff::values::{LEGEND, change_by, points, ruling_word, signed, value_cells};
 use crate::compare::study::{Kind, shown};
-use crate::experiment::{FEWEST, Ruling};
-use crate::render::page::{FAINT, Grid, ODD, Page};
+use squall_experiment::{FEWEST, Ruling};
 use squall_judges::report::format::{count, counted};
+use squall_render::page::{FAINT, Grid, ODD, Page};
 
 impl OfStudy {
     /// Puts at most `most` of the clear changes on a page, the regressions first.
@@ -25,7 +26,7 @@ impl OfStudy {
         let mut grid = Grid::with_head(["mean", "old", "new", "change"]).numbers([1, 2]);
         for (quantity, OfCell { place, values }) in clear.iter().take(most) {
             let [old, new] = [values.old, values.new].map(|mean| shown(quantity.kind, mean));
-            let (word, style) = values.word();
+            let (word, style) = ruling_word(values);
             grid.push_styled(
                 vec![format!("{}{}", quantity.name, self.with(place, ", ")), old, new, word.into()],
                 [(3, style)],
@@ -48,7 +49,7 @@ impl OfStudy {
         for unpaired in self.unpaired.iter().take(most) {
             page.paragraph(&format!("not compared: {unpaired}"), ODD);
         }
-        page.parameters_changed(&self.parameters);
+        show_parameters_changed(page, &self.parameters);
         if self.scenario_differs && self.parameters.is_empty() {
             page.paragraph("The scenario changed, but none of the parameters listed in reports.", ODD);
         }
@@ -125,8 +126,8 @@ impl OfStudy {
         for OfCell { place, values } in changed {
             let mut row = place.clone();
             row.push(count(values.pairs));
-            row.extend(values.cells(|value| shown(kind, value), |change| difference(kind, change)));
-            let (_, style) = values.word();
+            row.extend(value_cells(values, |value| shown(kind, value), |change| difference(kind, change)));
+            let (_, style) = ruling_word(values);
             grid.push_styled(row, [(ruling_column, style)]);
         }
         page.grid(grid);
@@ -145,7 +146,7 @@ impl OfStudy {
         for quantity in &self.quantities {
             for cell in quantity.cells.iter().filter(|cell| cell.values.regressed) {
                 let place = self.with(&cell.place, ", ");
-                let by = cell.values.by(|value| difference(quantity.kind, value));
+                let by = change_by(&cell.values, |value| difference(quantity.kind, value));
                 regressions.push(format!("{}: {} got worse{place}: {by}", self.study, quantity.name));
             }
         }

@@ -7,8 +7,8 @@ pub(super) mod file;
 
 use super::gate::{Side, in_terms_of, mostly_have_few_runs};
 use super::{Difference, Gate, SavedTable, run_as_written};
-use crate::experiment::Runner;
 use serde::Serialize;
+use squall_experiment::Runner;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, Revision, Row, RowId, Table};
 use squall_judges::report::shell_word;
 

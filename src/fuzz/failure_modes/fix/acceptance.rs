@@ -1,7 +1,7 @@
 //! Decides whether a finished plan is proposed, and which rows it fixes.
 
-use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::Difference;
+use squall_experiment::Ruling;
 use squall_fuzzer::failure_modes::{Demand, Row, RowId};
 use squall_judges::report::RunVerdict;
 

@@ -2,16 +2,16 @@
 
 use super::choice::{Offer, is_unsafe};
 use super::reversals;
-use crate::explain::remedy::cost::{Burden, Cost};
-use crate::explain::remedy::propose::measures::{
-    Kind, Precedence, automation_remedies, option_remedies, remedies, safeguard_remedies,
-};
-use crate::explain::remedy::propose::options_and_timers::single_changes;
-use crate::explain::remedy::propose::suspects::usual_faults;
-use crate::explain::remedy::propose::validity::objection;
-use crate::explain::remedy::{Measure, Remedy};
 use serde::Serialize;
 use squall_core::plan::Plan;
+use squall_explain::remedy::cost::{Burden, Cost};
+use squall_explain::remedy::propose::measures::{
+    Kind, Precedence, automation_remedies, option_remedies, remedies, safeguard_remedies,
+};
+use squall_explain::remedy::propose::options_and_timers::single_changes;
+use squall_explain::remedy::propose::suspects::usual_faults;
+use squall_explain::remedy::propose::validity::objection;
+use squall_explain::remedy::{Measure, Remedy};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
 use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, Edit};

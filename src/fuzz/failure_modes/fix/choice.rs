@@ -5,8 +5,8 @@
 //! no run itself.
 
 use super::gain::Aim;
-use crate::explain::remedy::propose::measures::Precedence;
 use crate::fuzz::failure_modes::Difference;
+use squall_explain::remedy::propose::measures::Precedence;
 use squall_fuzzer::failure_modes::{Demand, Row};
 use squall_judges::report::RunVerdict;
 

@@ -1,7 +1,7 @@
 //! Keeps the comments true in which `squall from` names the settings behind a field.
 
-use crate::explain::remedy::rollout::deployable;
 use squall_core::plan::Plan;
+use squall_explain::remedy::rollout::deployable;
 
 /// The text of the `new` plan, with its values in comments such as `// election-timeout = 1000 (default)`.
 pub(super) fn with_current_comments(text: &str, old: &Plan, new: &Plan) -> String {

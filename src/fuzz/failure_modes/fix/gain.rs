@@ -1,6 +1,7 @@
 //! Decides from the runs without and with a change whether it helps.
 
-use crate::experiment::{self, Figure, Trial, Trials};
+use squall_experiment::{Figure, Trial, Trials};
+use squall_explain::remedy::search::goal::fails_less;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Row, ServiceGrade};
 use squall_judges::report::RunVerdict;
 
@@ -108,7 +109,7 @@ pub(super) fn proof(
 
     // A drastic change needs a large gain.
     let least_cured = if is_last_resort { 0.5 } else { WORTHWHILE };
-    let fails_less = (after.failed() as f64) < before.failed() as f64 * (1.0 - least_cured);
+    let failures_fell = (after.failed() as f64) < before.failed() as f64 * (1.0 - least_cured);
 
     let is_too_early = !matches!(aim, Some((Aim::Service, _)))
         && before.seeds() < RUNS_OF_PROOF / 4
@@ -117,9 +118,9 @@ pub(super) fn proof(
     // Fewer violations are no remedy.
     if after.0.iter().any(|trial| trial.verdict == RunVerdict::Safety) {
         Proof::Refuted
-    } else if falls || fails_less && after.fail_less(before, ERROR) {
+    } else if falls || failures_fell && fails_less(after, before, ERROR) {
         Proof::Shown
-    } else if fails_less || may_fall || is_too_early {
+    } else if failures_fell || may_fall || is_too_early {
         Proof::Open
     } else {
         Proof::Refuted
@@ -130,11 +131,11 @@ pub(super) fn proof(
 pub(super) fn is_needed(with: &Trials, without: &Trials) -> bool {
     let (is_needed_to_pass, share) = match with.always_pass() {
         true => (!without.always_pass(), TOO_GOOD_TO_DROP),
-        false => (with.fail_less(without, experiment::ERROR), WORTHWHILE),
+        false => (fails_less(with, without, squall_experiment::ERROR), WORTHWHILE),
     };
     let loss = with.change_from(without, Trial::loss);
     let is_far_better =
-        loss.fell(0.0, experiment::ERROR) && -loss.difference() > without.mean(Trial::loss) * share;
+        loss.fell(0.0, squall_experiment::ERROR) && -loss.difference() > without.mean(Trial::loss) * share;
     is_needed_to_pass || is_far_better
 }
 

@@ -1,11 +1,11 @@
 //! The fewest changes after which no single node or site takes the quorum with it.
 
 use super::change::{FileChange, Untried};
-use crate::explain::remedy::cost::{Burden, Cost};
-use crate::explain::remedy::propose::placement::without_witnesses;
-use crate::explain::remedy::{Measure, Remedy};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
+use squall_explain::remedy::cost::{Burden, Cost};
+use squall_explain::remedy::propose::placement::without_witnesses;
+use squall_explain::remedy::{Measure, Remedy};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, fails_by_layout};
 use squall_judges::report::format::counted;
 use squall_language::scenario;

@@ -30,9 +30,6 @@ mod undo;
 use super::Difference;
 use super::baseline::Compared;
 use super::gate::{Effort, LostGuarantee};
-use crate::experiment::{Budget, Runner};
-use crate::explain::remedy::propose::options_and_timers::missing_features;
-use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
 use acceptance::{Achievement, cured_rows, improved_rows, is_near_limit};
 use change::{FileChange, Untried, standard_defences};
 use choice::is_unsafe;
@@ -44,6 +41,9 @@ use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
+use squall_experiment::{Budget, Runner};
+use squall_explain::remedy::propose::options_and_timers::missing_features;
+use squall_explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
 use squall_fuzzer::failure_modes::{
     ClusterUnderTest, Excuses, Row, RowId, Table, shows_weakness, usual_runs, verdict_of_table,
 };

@@ -3,8 +3,8 @@
 //! No blame is needed for that. Whatever a file states is a suspect, and runs show whether it matters.
 
 use super::change::{Candidate, FileChange};
-use crate::explain::remedy::cost::{Burden, Cost};
-use crate::explain::remedy::propose::measures::{Kind, LOG_CHECK};
+use squall_explain::remedy::cost::{Burden, Cost};
+use squall_explain::remedy::propose::measures::{Kind, LOG_CHECK};
 use squall_fuzzer::failure_modes::ClusterUnderTest;
 use squall_language::scenario::Edit;
 

@@ -6,11 +6,11 @@ use super::change::{Candidate, FileChange, standard_defences};
 use super::choice::Price;
 use super::stable_limit::StableLimit;
 use super::tested::TestedVariant;
-use crate::experiment::Runner;
-use crate::explain::remedy::Setting;
-use crate::explain::remedy::propose::options_and_timers::single_changes;
-use crate::explain::remedy::rollout::deployable;
 use crate::fuzz::failure_modes::gate::Effort;
+use squall_experiment::Runner;
+use squall_explain::remedy::Setting;
+use squall_explain::remedy::propose::options_and_timers::single_changes;
+use squall_explain::remedy::rollout::deployable;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
 
 /// All standard defences that a cluster lacks, as one change.

@@ -2,8 +2,8 @@
 //!
 //! **No variant gets milder faults or an easier goal than the user's cluster**, although its own table may.
 
-use crate::experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_core::time::Time;
+use squall_experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, Schedule, judge_drawn};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{NOTICEABLE_WAIT, RunVerdict};

@@ -6,10 +6,11 @@
 use super::change::Candidate;
 use super::gain::{Aim, FEWEST_FAILURES, Gain, Proof, RUNS_OF_PROOF, gains_in_run, proof};
 use super::runs::{Runs, Sample};
-use crate::experiment::Trials;
-use crate::explain::remedy::search::ranking::in_order;
-use crate::explain::remedy::search::rounds::rounds;
-use crate::explain::remedy::{FRESH_SEEDS, Goal};
+use squall_experiment::Trials;
+use squall_explain::remedy::search::goal::does_net_harm;
+use squall_explain::remedy::search::ranking::in_order;
+use squall_explain::remedy::search::rounds::rounds;
+use squall_explain::remedy::{FRESH_SEEDS, Goal};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
 use std::iter::zip;
 
@@ -69,7 +70,7 @@ impl<'a> Screening<'a> {
                 runs.extend(trials, &sample, &candidate.under_test, round.end)?;
             }
 
-            field.retain(|(_, trials)| !trials.do_net_harm(&present, Goal::PASS));
+            field.retain(|(_, trials)| !does_net_harm(trials, &present, Goal::PASS));
             field = in_order(field, |candidate| &candidate.change.remedy, &present, Goal::PASS);
 
             // Pre-vote without check-quorum lets a deaf leader stay, so both together come first.

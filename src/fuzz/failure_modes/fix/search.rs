@@ -15,12 +15,11 @@ use super::stable_limit::StableLimit;
 use super::step::StepRuns;
 use super::tested::TestedVariant;
 use super::undo::{edits_to_undo, undone};
-use crate::explain::remedy::FRESH_SEEDS;
-use crate::explain::remedy::propose::measures::Kind;
-use crate::explain::remedy::propose::options_and_timers::single_changes;
-use crate::explain::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
+use squall_explain::remedy::propose::measures::Kind;
+use squall_explain::remedy::propose::options_and_timers::single_changes;
+use squall_explain::remedy::{FRESH_SEEDS, Remedy, Setting};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_judges::report::RunVerdict;
 

@@ -1,10 +1,10 @@
 //! A variant of the user's cluster, with as much of its table as has been needed.
 
 use super::Task;
-use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::gate::{Effort, Side};
 use crate::fuzz::failure_modes::workers::{RunnerWorkers, follow_up};
 use crate::fuzz::failure_modes::{Difference, Gate, SavedTable};
+use squall_experiment::{Budget, Runner};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId, RowStatus, RunRequest, Table};
 
 /// The table of a costly cluster is left incomplete once it has taken this many events, and twice those of

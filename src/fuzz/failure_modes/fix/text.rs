@@ -4,13 +4,13 @@ use super::change::Untried;
 use super::choice::is_unsafe;
 use super::{Extent, Planning, RemedyPlan, improved_rows};
 use crate::fuzz::failure_modes::text::{failures, time};
-use crate::render::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, listed};
 use anstyle::Style;
 use similar::TextDiff;
 use squall_core::statistics::mean;
 use squall_fuzzer::failure_modes::{Figure, Row, RowId};
 use squall_judges::report::format::counted;
 use squall_judges::report::{RunVerdict, shell_word};
+use squall_render::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, listed};
 
 impl Planning {
     /// Adds the result for a table with these rows to a page. Lists have at most `most` items.

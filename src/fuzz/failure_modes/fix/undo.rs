@@ -6,8 +6,8 @@ use super::Task;
 use super::layout::Rebuilt;
 use super::reversals::undoing;
 use super::tested::TestedVariant;
-use crate::experiment::Runner;
 use crate::fuzz::failure_modes::gate::Effort;
+use squall_experiment::Runner;
 use squall_language::scenario::Edit;
 
 /// `None` unless some edits since the baseline are plainly to blame for a regression.

@@ -3,9 +3,9 @@
 use super::counterparts::in_terms_of;
 use super::guarantees::{self, LostGuarantee};
 use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
-use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::SavedTable;
 use serde::Serialize;
+use squall_experiment::Ruling;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Revision, Row, RowId};
 use squall_judges::report::RunVerdict;
 

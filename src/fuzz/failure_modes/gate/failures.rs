@@ -1,7 +1,7 @@
 //! Compares how often a row misses each part of its goal.
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
-use crate::experiment::Samples;
+use squall_experiment::Samples;
 use squall_fuzzer::failure_modes::{Demand, Revision, Row};
 use squall_judges::report::RunVerdict;
 

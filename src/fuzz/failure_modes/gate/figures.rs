@@ -1,7 +1,7 @@
 //! Compares what all clients, and each group of them, got in a row.
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
-use crate::experiment::Samples;
+use squall_experiment::Samples;
 use squall_fuzzer::failure_modes::{Figure, Measurement, Revision, Row, ServiceGrade};
 use squall_judges::report::PATIENCE;
 

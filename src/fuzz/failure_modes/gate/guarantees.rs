@@ -1,9 +1,9 @@
 //! What a cluster promised before, and no longer does. No figure needs to show that.
 
 use super::counterparts::{Clients, Pair, pairs};
-use crate::experiment::guarantees::{Guarantee, Guarantees, may_apply_twice, reads_locally};
 use crate::fuzz::failure_modes::SavedTable;
 use squall_core::plan::Plan;
+use squall_experiment::guarantees::{Guarantee, Guarantees, may_apply_twice, reads_locally};
 use squall_fuzzer::failure_modes::{LayoutLoss, Row, RowId, ServiceGrade};
 
 #[derive(Clone, Debug, PartialEq, Eq)]

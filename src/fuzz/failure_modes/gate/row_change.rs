@@ -3,8 +3,8 @@
 //! **A change counts only if it is clear and material.** It is clear if luck can hardly explain it, with any
 //! seeds in either table. It is material if a team would act on it.
 
-use crate::experiment::{FEWEST, Ruling};
 use crate::fuzz::failure_modes::SavedTable;
+use squall_experiment::{FEWEST, Ruling};
 use squall_fuzzer::failure_modes::{Demand, Figure, Row, RowId, RowStatus};
 
 /// The two tables that are compared. Its methods are the rules.

@@ -3,9 +3,9 @@
 use super::counterparts::in_terms_of;
 use super::difference::Difference;
 use super::rounds::{Effort, Rounds};
-use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
+use squall_experiment::Runner;
 
 use squall_fuzzer::failure_modes::{
     ClusterUnderTest, Excuses, Observation, Revision, Row, RowId, RunRequest, Table,

@@ -4,12 +4,12 @@ use super::Difference;
 use super::difference::Outcome;
 use super::guarantees::LostGuarantee;
 use super::rounds::{Effort, Rounds};
-use crate::experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
-use crate::experiment::guarantees::Guarantee;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::examples::{ExampleRow, edited_table, goal, id, row, table, under_test};
 use crate::fuzz::failure_modes::version::unstated_revision;
 use serde_json::json;
+use squall_experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
+use squall_experiment::guarantees::Guarantee;
 use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss, Revision, Row};
 use squall_judges::report::RunVerdict;
 

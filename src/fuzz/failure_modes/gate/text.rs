@@ -4,14 +4,15 @@ use super::difference::{Difference, Outcome};
 use super::figures::WHOLE;
 use super::guarantees::LostGuarantee;
 use super::row_change::{Quantity, RowChange, Shift};
-use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::notes::{is_counted, listed_modes, names};
 use crate::fuzz::failure_modes::text::{failures, time};
-use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use anstyle::Style;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
+use squall_experiment::Ruling;
 use squall_fuzzer::failure_modes::{Figure, LayoutLoss, clients_label};
 use squall_judges::report::format::{count, counted, percent};
+use squall_render::comparison::guarantee_risk;
+use squall_render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use std::fmt;
 
 /// On one screen a row shows this many of its figures, and a list this many items.
@@ -181,7 +182,7 @@ impl fmt::Display for LostGuarantee {
             Self::Layout(LayoutLoss::Site(name)) => {
                 write!(f, "The loss of site {name} now stops the cluster")
             }
-            Self::Other(guarantee) => write!(f, "The cluster now {}", guarantee.risk()[0]),
+            Self::Other(guarantee) => write!(f, "The cluster now {}", guarantee_risk(*guarantee)[0]),
         }
     }
 }

@@ -15,12 +15,12 @@ pub(crate) use run_links::RunLinks;
 pub(crate) use worst_runs::WorstRuns;
 
 use super::fix::RemedyPlan;
-use crate::render::html::{blocks, styled_page};
-use crate::render::page::Block;
 use card::Card;
 use figures::Badge;
 use maud::{Html, html};
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Family, Row};
+use squall_render::html::{blocks, styled_page};
+use squall_render::page::Block;
 
 const STYLE: Html = Html::from_already_escaped_const(include_str!("page.css"));
 

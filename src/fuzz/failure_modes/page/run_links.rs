@@ -1,11 +1,11 @@
 //! Writes the pages of the worst runs beside the table, and knows their URLs.
 
 use super::WorstRuns;
-use crate::render::run_page::FORM;
-use crate::system::files::kinds::Kind;
-use crate::system::files::uses::Files;
-use crate::system::files::write_file;
 use squall_fuzzer::failure_modes::Row;
+use squall_render::run_page::FORM;
+use squall_system::files::kinds::Kind;
+use squall_system::files::uses::Files;
+use squall_system::files::write_file;
 use std::collections::BTreeMap;
 use std::path::Path;
 

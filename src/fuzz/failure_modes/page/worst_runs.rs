@@ -2,17 +2,17 @@
 
 use super::Content;
 use super::sketch::sketches;
-use crate::experiment::Runner;
 use crate::fuzz::failure_modes::fix::RemedyPlan;
-use crate::render::html::Service;
-use crate::render::run_page;
-use crate::system::files::was_interrupted;
 use maud::Html;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::Time;
+use squall_experiment::Runner;
 use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::{Judgement, Judges, Report, RunVerdict};
+use squall_render::html::Service;
+use squall_render::run_page;
+use squall_system::files::was_interrupted;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Once the pages of runs have this many bytes together, further rows get none. One has up to about 3 MB.

@@ -3,7 +3,7 @@
 //! Tests that only count RPCs, bytes or indexes are left out, since `limits` holds those demands.
 
 use super::tester::{Ending, Network, Symptom, Tester, UnlessEnded};
-use squall::cli::lab::Part::{self, Elections, Log, Persistence, Snapshots};
+use squall_system::lab::Part::{self, Elections, Log, Persistence, Snapshots};
 
 /// One of the course's tests.
 pub(super) struct Test {

@@ -8,7 +8,6 @@ use super::scripts::Test;
 use crate::lab::event::{Count, Event, Kind};
 use crate::lab::progress::AGREEMENT_WITHIN;
 use crate::lab::solution::Year;
-use squall::cli::lab::Part;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::replica::Topic;
@@ -17,6 +16,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Note, Observer, Record};
 use squall_core::world::World;
 use squall_language::adapters;
+use squall_system::lab::Part;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The course fails a test that takes longer.

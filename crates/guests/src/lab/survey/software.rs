@@ -8,10 +8,10 @@ use crate::lab::run::Judging;
 use crate::lab::storms;
 use crate::module::{Loaded, Start};
 use crate::software::Guest;
-use squall::cli::lab::{Part, Trouble};
 use squall_core::plan::Implementation;
 use squall_core::time::{Duration, Time};
 use squall_language::adapters::{self, SharedSoftware};
+use squall_system::lab::{Part, Trouble};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
