@@ -20,6 +20,7 @@ use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use squall_core::world::World;
+use squall_fuzzer::runner::Watcher;
 use squall_judges::report::Judges;
 
 /// The measurements of a case.
@@ -33,7 +34,7 @@ struct Measured {
 fn run(implementation: Implementation, nodes: u32, seconds: u64, load: Load) -> Measured {
     let plan = load.plan_of(implementation, nodes);
     let mut judges = Judges::new(&plan);
-    let wall_ns = drive(&plan, seconds, load, &mut judges);
+    let wall_ns = drive(&plan, seconds, load, Watcher::Judges(&mut judges));
     assert!(judges.violations() == 0, "a benchmark of a broken Raft measures nothing");
     let messages = judges.metrics().counters().frames_delivered as f64;
     Measured { wall_ns, messages, simulated_s: seconds as f64, trials: 1.0 }
@@ -49,7 +50,7 @@ struct UntilLed {
 impl Observer for UntilLed {
     #[inline(always)]
     fn observe(&mut self, record: &Record) {
-        self.judges.observe(record);
+        self.judges.observe_in_place(record);
         self.delivered += u64::from(matches!(record.body, Body::Delivered { .. }));
         self.led |= matches!(record.body, Body::RoleChanged { role: Role::Leader, .. });
     }
@@ -81,7 +82,7 @@ fn elect(nodes: u32, trials: u64) -> Measured {
 fn memory(nodes: u32, minutes: u64) {
     let plan = plan(nodes, Some(1_000_000), CLIENTS);
     let mut judges = Judges::new(&plan);
-    let mut world = World::new(&plan, &RaftSoftware, 1, &mut judges);
+    let mut world = World::new(&plan, &RaftSoftware, 1, Watcher::Judges(&mut judges));
     let figure = |name: &str| {
         let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
         let line = status.lines().find_map(|line| line.strip_prefix(name)).unwrap_or("unknown");
@@ -91,7 +92,8 @@ fn memory(nodes: u32, minutes: u64) {
         world.run_until(Time::ZERO + Duration::from_secs(minute * 60));
         println!("minute={minute} resident={} most={}", figure("VmRSS:"), figure("VmHWM:"));
     }
-    assert!(world.observer().violations() == 0, "a benchmark of a broken Raft measures nothing");
+    drop(world);
+    assert!(judges.violations() == 0, "a benchmark of a broken Raft measures nothing");
 }
 
 fn measure(case: &str, implementation: Implementation, nodes: u32, amount: u64) -> Measured {

@@ -19,6 +19,7 @@ use squall_core::raft::RaftSoftware;
 use squall_core::rng::Stream;
 use squall_core::time::{Duration, Time};
 use squall_core::world::World;
+use squall_fuzzer::runner::Watcher;
 use squall_judges::report::Judges;
 
 /// A quantity to vary, and how to measure its cost.
@@ -37,15 +38,20 @@ const QUANTITIES: [Quantity; 5] = [
     Quantity { name: "entries in the log", sizes: &[1_000, 10_000, 100_000, 400_000], cost: of_entries },
 ];
 
+fn judges_of<'w>(world: &'w World<'_, Watcher<'_>>) -> &'w Judges {
+    let Watcher::Judges(judges) = world.observer() else { unreachable!("each world here has its judges") };
+    judges
+}
+
 /// A cluster under a steady load of proposals.
 struct Loaded<'p, 'j> {
-    world: World<'p, &'j mut Judges>,
+    world: World<'p, Watcher<'j>>,
     proposed: u64,
 }
 
 impl<'p, 'j> Loaded<'p, 'j> {
     fn new(plan: &'p Plan, judges: &'j mut Judges) -> Self {
-        let mut world = World::new(plan, &RaftSoftware, 1, judges);
+        let mut world = World::new(plan, &RaftSoftware, 1, Watcher::Judges(judges));
         warm_up(&mut world);
         Self { world, proposed: 0 }
     }
@@ -71,11 +77,11 @@ fn cost_after(plan: &Plan, entries: u64, keys: u64, measured: u64) -> f64 {
     let mut loaded = Loaded::new(plan, &mut judges);
     loaded.propose(entries, keys, Duration::from_micros(100));
     loaded.world.run_until(loaded.world.now() + Duration::from_millis(100));
-    let before = loaded.world.observer().metrics().counters().frames_delivered;
+    let before = judges_of(&loaded.world).metrics().counters().frames_delivered;
     let began = clock();
     loaded.propose(measured, keys, MILLISECOND);
     let wall_ns = began.elapsed().as_nanos() as f64;
-    wall_ns / (loaded.world.observer().metrics().counters().frames_delivered - before) as f64
+    wall_ns / (judges_of(&loaded.world).metrics().counters().frames_delivered - before) as f64
 }
 
 fn of_nodes(nodes: u32) -> f64 {
@@ -95,12 +101,12 @@ fn of_clients(clients: u32) -> f64 {
     let load = format!(", clients: (count: {clients}, arrival: OpenLoop(rate: 1000.0), value_bytes: 64)");
     let plan = plan(5, None, &load);
     let mut judges = Judges::new(&plan);
-    let mut world = World::new(&plan, &RaftSoftware, 1, &mut judges);
+    let mut world = World::new(&plan, &RaftSoftware, 1, Watcher::Judges(&mut judges));
     warm_up(&mut world);
     let start = world.now();
     world.run_until(start + Duration::from_secs(1));
-    let delivered = |world: &World<'_, &mut Judges>| {
-        let counters = world.observer().metrics().counters();
+    let delivered = |world: &World<'_, Watcher<'_>>| {
+        let counters = judges_of(world).metrics().counters();
         counters.frames_delivered + counters.client_frames_delivered
     };
     let before = delivered(&world);

@@ -8,8 +8,8 @@ mod hunt;
 
 use hunt::{found, needless_faults, planted};
 use squall_core::replica::Bug;
-use squall_fuzzer::fuzz::{Shrink, draw};
-use squall_fuzzer::runner::{attempts_like, fails, find};
+use squall_findings::{Shrink, attempts_like, fails, find};
+use squall_fuzzer::fuzz::draw;
 use std::time::Instant;
 
 /// Number of hunts for each bug, from seeds that lie far apart.

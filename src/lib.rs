@@ -131,8 +131,8 @@ mod markup;
 #[cfg(feature = "program")]
 mod run;
 
+pub use squall_failure_modes::{FailureMode, FuzzReport, Fuzzer};
 pub use squall_fuzzer::runner::{JudgedRun, Run};
-pub use squall_fuzzer::{FailureMode, FuzzReport, Fuzzer};
 
 /// Scenario files: RON text in, a [`Plan`](plan::Plan) or a list of errors out; and back.
 ///
@@ -287,8 +287,8 @@ pub mod rng {
 
 /// Scenarios and random runs as the tests of your crate. Start at [`Storm`](testing::Storm).
 pub mod testing {
+    pub use squall_findings::testing::{Found, Storm};
     pub use squall_fuzzer::fuzz::{Failure, Signature};
-    pub use squall_fuzzer::testing::{Found, Storm};
 }
 
 /// Runs a Raft that is written for tokio. Implement [`Node`](tokio::Node), and give its

@@ -15,7 +15,7 @@ mod sound;
 mod table;
 
 use serde_json::Value;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
+use squall_failure_modes::{ClusterUnderTest, RowId};
 use squall_language::scenario;
 use std::process::Command;
 

@@ -8,7 +8,7 @@ use crate::{FURTHER_ROUND, fuzz, row, under_test};
 use serde_json::Value;
 use squall::Run;
 use squall_core::rng::{Stream, below};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
+use squall_failure_modes::{ClusterUnderTest, RowId};
 use squall_judges::report::RunVerdict;
 use squall_language::scenario;
 

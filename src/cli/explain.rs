@@ -81,7 +81,7 @@ pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, 
 fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Remedied))?;
-    let progress = runner::Progress::of_wait("running the scenario");
+    let progress = squall_system::progress::Progress::of_wait("running the scenario");
     let report = runner::Run::new(&plan).judge().report();
     drop(progress);
 

@@ -6,7 +6,7 @@ use crate::run::catalogue::incidents::{self, Incident};
 use crate::run::catalogue::names::{self, ANY};
 use crate::run::catalogue::{self, topics};
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Description, RowId};
+use squall_failure_modes::{Description, RowId};
 use squall_judges::report::format::wrap;
 use squall_language::scenario::{shipped, vocabulary};
 use std::io::{self, IsTerminal};

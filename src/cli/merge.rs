@@ -17,14 +17,14 @@ use squall_campaign::{
 };
 use squall_core::plan::{Implementation, Profile};
 use squall_experiment::Runner;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Table};
-use squall_fuzzer::runner::Progress;
+use squall_failure_modes::{ClusterUnderTest, Table};
 use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
 use squall_render::page::Detail;
 use squall_system::build;
 use squall_system::files::kinds::Kind;
 use squall_system::files::{self, NewFile, create_folder, is_same_file, write_file};
+use squall_system::progress::Progress;
 use std::io::Write;
 use std::ops::Range;
 use std::path::{Path, PathBuf};

@@ -285,7 +285,7 @@ pub fn test_with(name: &'static str, software: SharedSoftware) -> ExitCode {
         return ExitCode::SUCCESS;
     }
     adapters::invite(Box::leak(Box::new(OneGuest { name, software })));
-    let program = format!("{} --", squall_fuzzer::testing::command_of_this_test());
+    let program = format!("{} --", squall_findings::testing::command_of_this_test());
     main_of([name.into()].into_iter().chain(command).collect(), Some(program))
 }
 

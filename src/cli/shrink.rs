@@ -11,9 +11,7 @@ use crate::fuzz::scripts::{self, Failing, NoScript};
 use crate::run::catalogue::names::ANY;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::{Shrink, Shrunk};
-use squall_fuzzer::runner;
-use squall_fuzzer::runner::shrunk;
+use squall_findings::{Shrink, Shrunk, shrunk};
 use squall_judges::report::format::{counted, short};
 use squall_judges::report::{arguments_for, program_for};
 use squall_language::adapters::command_in;
@@ -157,7 +155,8 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     let is_late = || time.is_some_and(|time| watch.nanos() >= time.nanos());
     let mut trouble = None;
     let shrunk = {
-        let _progress = (!arguments.quiet).then(|| runner::Progress::of_wait("trying smaller scenarios"));
+        let _progress = (!arguments.quiet)
+            .then(|| squall_system::progress::Progress::of_wait("trying smaller scenarios"));
         let mut kept = |smaller: &Plan| {
             if let Some(out) = &arguments.out {
                 let text = scripts::unfinished_text(smaller, &from);
@@ -166,7 +165,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         };
         // The first smaller scenario may take long to find.
         kept(&failing.script);
-        let mut attempt = runner::attempts_like(&failing.script);
+        let mut attempt = squall_findings::attempts_like(&failing.script);
         let shrink = Shrink::new(failing.script.clone(), failing.failure.clone(), &mut attempt, &mut kept)
             .resolved_from(&plan)
             .until(&is_late);

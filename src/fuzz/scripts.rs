@@ -1,14 +1,14 @@
 //! Writes a run down as a *script*: a scenario in which every fault has its exact time and nodes.
 //!
 //! Only a script can be made smaller, so shrinking begins with [`Failing::new`] and ends with
-//! [`Failing::shrunk_text`]. The search between them is [`squall_fuzzer::fuzz::Shrink`]. Throughout, `from`
+//! [`Failing::shrunk_text`]. The search between them is [`squall_findings::Shrink`]. Throughout, `from`
 //! names the file of the original plan.
 
 use squall_core::plan::Plan;
 use squall_core::trace::FaultSource;
-use squall_fuzzer::fuzz::{Failure, Shrunk, Signature};
-use squall_fuzzer::runner;
-use squall_fuzzer::runner::{Finding, Run, shrunk};
+use squall_findings::{Finding, Shrunk, shrunk};
+use squall_fuzzer::fuzz::{Failure, Signature};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Assessment, Judgement, Part, RunVerdict};
 use squall_language::scenario;
 use squall_render::page::kind_name;
@@ -23,7 +23,7 @@ pub(crate) enum NoScript {
 
 /// The text of the script of a plan's run. An error is a message for the user.
 pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
-    let Finding { assessment, script, .. } = runner::find(plan);
+    let Finding { assessment, script, .. } = squall_findings::find(plan);
     let mut script = statable(script)?;
 
     // The script is a scenario of its own, and has to test what it sets out to. It does not set out to test
@@ -75,13 +75,13 @@ pub(crate) struct Failing<'a> {
 impl<'a> Failing<'a> {
     /// Runs a plan, and checks that its script fails in the same way.
     pub(crate) fn new(plan: &'a Plan, from: &'a str) -> Result<Self, NoScript> {
-        let Finding { mut assessment, failure, script, .. } = runner::find(plan);
+        let Finding { mut assessment, failure, script, .. } = squall_findings::find(plan);
         assessment.judge_alone();
         let failure = failure.ok_or(NoScript::Passes(assessment.verdict))?;
         let script = statable(script).map_err(NoScript::Unstatable)?;
 
         // With a limit on events the script may end at another time: its faults are other events.
-        let scripted = runner::find(&script);
+        let scripted = squall_findings::find(&script);
         let is_same = scripted.assessment.digest == assessment.digest;
         assert!(is_same || plan.events.is_some(), "a script gives the same run");
 
@@ -95,11 +95,11 @@ impl<'a> Failing<'a> {
     /// The text of the smallest script that the search has found, below a comment on its failure.
     pub(crate) fn shrunk_text(&self, shrunk: Shrunk) -> String {
         let Shrunk { plan: smallest, failure, is_minimal, .. } = shrunk;
-        let signature = runner::find(&smallest).failure.unwrap_or(failure).signature;
+        let signature = squall_findings::find(&smallest).failure.unwrap_or(failure).signature;
         let mut smallest = shrunk::named(smallest, &signature, is_minimal);
 
         // A regression is stale if its run no longer has this digest.
-        let Finding { assessment, evidence, .. } = runner::find(&smallest);
+        let Finding { assessment, evidence, .. } = squall_findings::find(&smallest);
         if let Some(found) = &mut smallest.found {
             found.digest = assessment.digest.value();
             found.version = smallest.cluster.implementation.version();
@@ -124,5 +124,6 @@ impl<'a> Failing<'a> {
 
 /// The part of a script that the scenario language can state.
 fn statable(script: Plan) -> Result<Plan, String> {
-    runner::statable(script).map_err(|why| format!("what happened can't be written as a scenario: {why}"))
+    squall_fuzzer::fuzz::statable(script)
+        .map_err(|why| format!("what happened can't be written as a scenario: {why}"))
 }

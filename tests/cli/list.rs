@@ -206,7 +206,7 @@ fn the_access_table_fits_a_terminal_and_is_the_same_in_json() {
 #[test]
 fn the_vocabulary_explains_every_failure_mode() {
     let explained = |word: &str| stdout(&squall(["list", "--vocabulary", word]));
-    for name in squall_fuzzer::failure_modes::RowId::all().map(|row| row.name()) {
+    for name in squall_failure_modes::RowId::all().map(|row| row.name()) {
         assert!(explained(name).contains(&format!("{name}: a failure mode of")), "{name}");
     }
     assert!(explained("bare-quorum").contains("Just enough followers"));

@@ -4,7 +4,8 @@
 use squall_campaign::Sample;
 use squall_core::plan::{Plan, Profile};
 use squall_core::replica::Bug;
-use squall_fuzzer::fuzz::{Strategy, Trial, draw};
+use squall_findings::Trial;
+use squall_fuzzer::fuzz::{Strategy, draw};
 use squall_fuzzer::runner::{Hunt, Run, in_order};
 use squall_gallery::{Breaks, Exhibit, GALLERY};
 use squall_judges::report::Report;

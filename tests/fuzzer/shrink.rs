@@ -1,15 +1,15 @@
 //! Shrinking gives a smaller scenario with the same failure, deterministically.
 
-use crate::common;
-use crate::hunt;
+use crate::{common, hunt};
 use common::{plan, some_of};
 use hunt::{found, is_of_liveness, needless_faults, planted};
 use squall_core::plan::{Plan, Start};
 use squall_core::replica::Bug;
 use squall_core::rng::Rate;
 use squall_core::time::Time;
-use squall_fuzzer::fuzz::{Failure, Shrink, Shrunk, Signature, Trial, draw};
-use squall_fuzzer::runner::{attempt, attempts_like, fails, find, in_order};
+use squall_findings::{Shrink, Shrunk, Trial, attempt, attempts_like, fails, find};
+use squall_fuzzer::fuzz::{Failure, Signature, draw};
+use squall_fuzzer::runner::in_order;
 use squall_language::scenario::{read, write};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;

@@ -3,8 +3,7 @@
 use crate::common::{plan, report_of};
 use squall_core::plan::{Action, End, Plan, Target};
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::Shrink;
-use squall_fuzzer::runner::{attempts_like, find};
+use squall_findings::{Shrink, attempts_like, find};
 use squall_judges::report::{Cause, Report, RunVerdict};
 use squall_language::scenario::write;
 

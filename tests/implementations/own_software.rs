@@ -284,7 +284,7 @@ fn the_chain_to_a_panic_names_the_node_and_the_message() {
     let plan = plan(
         r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 2, first_leader: 1, implementation: Guest("panics")))"#,
     );
-    let broken = squall_fuzzer::runner::chain_to_panic(&plan, &report_of(&plan)).expect("a panic");
+    let broken = squall_findings::chain_to_panic(&plan, &report_of(&plan)).expect("a panic");
     assert!(broken.violation.message.contains("a step of n2: no votes here"), "{broken:?}");
     let last = broken.chain.last().expect("a record").body;
     assert!(

@@ -6,7 +6,8 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Hindrance, Impact, Observer, Origin, Record, Setting};
-use squall_fuzzer::runner::{Harm, Proof, Prover, Run};
+use squall_findings::{Harm, Proof, Prover};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Awaited, Judges, Report, Source, Suspect};
 
 /// Three voters of which n1 leads first, with this in their cluster and these faults.

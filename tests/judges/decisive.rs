@@ -5,7 +5,7 @@ use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::trace::{Body, MembersPart, Record};
-use squall_fuzzer::runner::{IdleCandidate, broken_rules, decisive_record, idle_candidate};
+use squall_findings::{IdleCandidate, broken_rules, decisive_record, idle_candidate};
 
 /// Whether a record is of this kind.
 macro_rules! is {

@@ -6,7 +6,7 @@ use crate::hunt;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::Setting;
 use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner::{self, in_order};
+use squall_fuzzer::runner::in_order;
 use squall_judges::report::{Blame, Report, Source};
 use std::ops::ControlFlow;
 
@@ -95,7 +95,7 @@ fn longest_outage(plan: &Plan) -> (String, Vec<String>) {
     let outage = report.outages.iter().max_by_key(|outage| outage.length).expect("an outage");
     let blame = &outage.blame;
     assert!(!blame.has_waited, "{}", outage.why);
-    assert_eq!(runner::idle_candidate(plan, &report), None);
+    assert_eq!(squall_findings::idle_candidate(plan, &report), None);
     (outage.why.clone(), names(blame))
 }
 

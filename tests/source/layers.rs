@@ -1,5 +1,5 @@
-//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in `crates/judges`,
-//! `crates/fuzzer` and the program, and that the map shows the tree. Cargo checks the order of the crates.
+//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in the other
+//! crates, and that the map shows the tree. Cargo checks the order of the crates.
 //!
 //! Every path that the sources name counts, in `use` lines and inline.
 
@@ -298,7 +298,7 @@ fn remedies_import_no_command() {
     assert_eq!(upward_imports(&path("crates/explain/src"), "crate::", &layers), [""; 0]);
 }
 
-const FUZZER: [&str; 20] = [
+const FUZZER: [&str; 17] = [
     "common_values",
     "timers",
     "demands",
@@ -307,16 +307,13 @@ const FUZZER: [&str; 20] = [
     "claims",
     "draw",
     "conditions",
-    "shrink",
+    "signature",
+    "run_cost",
     "learn",
     "study",
     "run",
     "duties",
     "hunt",
-    "explain",
-    "cause",
-    "failure_modes",
-    "testing",
     "fuzz",
     "runner",
 ];
@@ -343,18 +340,24 @@ fn the_map_lists_the_modules_of_the_fuzzer_in_that_order() {
     assert_eq!(modules, FUZZER);
 }
 
+#[test]
+fn a_module_of_the_findings_imports_only_those_before_it() {
+    let layers = ["shrink", "replay", "cause", "testing"];
+    assert_eq!(upward_imports(&path("crates/findings/src"), "crate::", &layers), [""; 0]);
+}
+
 const TABLE: [&str; 7] = ["modes", "cluster", "draw", "run", "table", "format", "library"];
 
 #[test]
 fn a_folder_of_the_table_of_failure_modes_imports_only_those_before_it() {
-    let folder = path("crates/fuzzer/src/failure_modes");
-    assert_eq!(upward_imports(&folder, "crate::failure_modes::", &TABLE), [""; 0]);
+    let folder = path("crates/failure-modes/src");
+    assert_eq!(upward_imports(&folder, "crate::", &TABLE), [""; 0]);
 }
 
 /// A method needs no import, so an earlier folder could call it unseen.
 #[test]
 fn no_folder_of_that_table_exports_a_method_of_an_imported_type() {
-    for file in sources(&path("crates/fuzzer/src/failure_modes")) {
+    for file in sources(&path("crates/failure-modes/src")) {
         let code = code_only(&fs::read_to_string(&file).expect("a source"));
         let imports = code.split("use crate::").skip(1).filter_map(|rest| rest.split(';').next());
         let imported =
@@ -429,7 +432,14 @@ fn the_map_shows_the_tree() {
     }
     let gone: Vec<_> = shown.iter().filter(|it| !it.exists()).collect();
     assert!(gone.is_empty(), "the map in ARCHITECTURE.md shows what does not exist: {gone:?}");
-    let folders = ["crates", "src", "crates/judges/src", "crates/fuzzer/src", "crates/language/src"];
+    let folders = [
+        "crates",
+        "src",
+        "crates/judges/src",
+        "crates/fuzzer/src",
+        "crates/findings/src",
+        "crates/language/src",
+    ];
     let all = folders.into_iter().flat_map(|folder| entries(&path(folder)));
     let missing: Vec<_> = all.filter(|it| it.is_dir() && !shown.contains(it)).collect();
     assert!(missing.is_empty(), "the map in ARCHITECTURE.md lacks {missing:?}");

@@ -2,7 +2,7 @@
 
 use super::tally::{Campaign, Empty};
 use super::times::Times;
-use squall_fuzzer::fuzz::KnownStatus;
+use squall_findings::KnownStatus;
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted};
 use squall_render::ci::{Broken, Cases};

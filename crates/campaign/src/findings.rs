@@ -8,7 +8,8 @@ use anyhow::Context;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
-use squall_fuzzer::fuzz::{Cause, Failure};
+use squall_findings::Cause;
+use squall_fuzzer::fuzz::Failure;
 use squall_fuzzer::runner::{self, Run};
 use squall_judges::report::format::counted;
 use squall_judges::report::{Host, Report, option_for, program_for, shell_word};
@@ -39,7 +40,7 @@ impl<'a> Findings<'a> {
     /// Makes the plans that are not `known` again, which takes a while if they were learned. Of another
     /// version's runs it keeps only those that this version repeats.
     pub fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
-        let _progress = runner::Progress::of_wait("drawing the failed runs again");
+        let _progress = squall_system::progress::Progress::of_wait("drawing the failed runs again");
         let mut hunter = campaign.hunt(profile).hunter();
         for seed in campaign.causes.iter().map(Cause::seed).collect::<SortedSet<_>>() {
             if campaign.hanging != Some(seed) {
@@ -181,7 +182,7 @@ impl<'a> Findings<'a> {
     /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how
     /// many reports were left out because `limit` bytes were reached.
     pub fn write(&mut self, folder: &mut Folder<'_>, limit: u64) -> anyhow::Result<u64> {
-        let _progress = runner::Progress::of_wait("writing the findings");
+        let _progress = squall_system::progress::Progress::of_wait("writing the findings");
         let campaign = self.campaign;
         let mut files = BTreeMap::new();
         let mut bytes = 0;

@@ -2,7 +2,8 @@
 
 use super::Campaign;
 use super::saved::Saved;
-use squall_fuzzer::fuzz::{Cause, slug_of};
+use squall_findings::Cause;
+use squall_fuzzer::fuzz::slug_of;
 use squall_render::run_page;
 use squall_system::files::files_in;
 use squall_system::files::kinds::Kind;

@@ -2,11 +2,13 @@
 
 use super::{Campaign, Covered, Header, Plans, Shard};
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::fuzz::{Drawn, Extent, Failures, ProfileBaseline};
-use squall_fuzzer::runner::{Hunt, Progress, abandoning_when};
+use squall_findings::{Extent, Failures, ProfileBaseline};
+use squall_fuzzer::fuzz::Drawn;
+use squall_fuzzer::runner::{Hunt, abandoning_when};
 use squall_judges::report::{option_for, program_for, shell_word};
 use squall_system::build;
 use squall_system::files::was_interrupted;
+use squall_system::progress::Progress;
 use std::sync::Mutex;
 use xxhash_rust::xxh3::xxh3_64;
 

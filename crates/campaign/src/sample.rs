@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::{Clue, Conditions, Drawn, Failure, Symptom, account, cost};
+use squall_findings::{Clue, Symptom, account, cost};
+use squall_fuzzer::fuzz::{Conditions, Drawn, Failure};
 use squall_judges::report::{Assessment, Point, RunVerdict};
 use squall_language::adapters::Unexpressed;
 use std::collections::BTreeSet;

@@ -10,10 +10,8 @@ use squall_core::replica::GivenUp;
 use squall_core::time::{Duration, Time};
 use squall_experiment::batch::Figures;
 use squall_experiment::verdict::Total;
-use squall_fuzzer::fuzz::{
-    Cause, Clue, Conditions, Drawn, Extent, FailedRun, FailedRuns, Failure, Failures, Signature, Strategy,
-    Symptom, draw,
-};
+use squall_findings::{Cause, Clue, Extent, FailedRun, FailedRuns, Failures, Symptom};
+use squall_fuzzer::fuzz::{Conditions, Drawn, Failure, Signature, Strategy, draw};
 use squall_fuzzer::runner::{Hunt, Run, Unjudged};
 use squall_judges::report::{Interruption, Point, Report, RunVerdict, option_for, program_for, with_other};
 use std::collections::{BTreeMap, BTreeSet};

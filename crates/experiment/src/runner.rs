@@ -4,10 +4,11 @@
 
 use super::{Budget, Trial, Trials, Yardstick};
 use squall_core::plan::{Cell, Plan};
-use squall_fuzzer::runner::{self, Progress, Run, abandoning_when, in_order, weighted_events};
+use squall_fuzzer::runner::{self, Run, abandoning_when, in_order, weighted_events};
 use squall_judges::report::{Assessment, Judges};
 use squall_language::scenario::runs_in_memory;
 use squall_system::files::{go_on_unless, is_interrupt_overdue, was_interrupted};
+use squall_system::progress::Progress;
 use squall_system::stopwatch::Stopwatch;
 use std::cell::OnceCell;
 use std::ops::{ControlFlow, Range};

@@ -13,7 +13,7 @@ use squall_core::check::Verdict;
 use squall_core::plan::{Expectation, Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_fuzzer::failure_modes::first_scheduled_fault;
+use squall_failure_modes::first_scheduled_fault;
 use squall_fuzzer::study::{Measured, WatchedElection, WatchedRun};
 use squall_judges::report::{
     Assessment, Counters, Election, FaultSpan, Judgement, Judges, Metrics, Report, RunVerdict,

@@ -12,7 +12,7 @@ pub(crate) const LONGEST: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 pub(crate) const LONGEST_GAP_IN_MEANS: u64 = 20;
 
 /// A link without latency, loss and duplicates.
-pub(crate) const PERFECT_LINK: Link = Link {
+pub const PERFECT_LINK: Link = Link {
     latency: Distribution::Constant(Duration::ZERO),
     loss: Rate::ZERO,
     duplicate: Rate::ZERO,
@@ -20,7 +20,7 @@ pub(crate) const PERFECT_LINK: Link = Link {
 };
 
 /// The backoff of clients in most runs.
-pub(crate) const USUAL_BACKOFF: Backoff = Backoff {
+pub const USUAL_BACKOFF: Backoff = Backoff {
     base: Duration::from_millis(20),
     cap: Duration::from_secs(2),
     jitter: Jitter::Full,
@@ -31,6 +31,6 @@ pub(crate) const USUAL_BACKOFF: Backoff = Backoff {
 
 /// Whether an event takes many times as long with this implementation as with software in the program's own
 /// code. That holds for modules, processes and openraft.
-pub(crate) fn is_slow(implementation: Implementation) -> bool {
+pub fn is_slow(implementation: Implementation) -> bool {
     implementation.is_guest() && adapters::handed_in(implementation).is_none() && adapters::usual().is_none()
 }

@@ -16,11 +16,14 @@ use std::collections::BTreeSet;
 /// The condition that any fault is, and so are links that lose or repeat messages.
 pub const FAULTS: &str = "faults";
 
-pub(crate) const RESTARTS: &str = "restarts";
+/// The condition that a node starts again.
+pub const RESTARTS: &str = "restarts";
 
-pub(crate) const CHANGES: &str = "membership changes";
+/// The condition that the members change.
+pub const CHANGES: &str = "membership changes";
 const READS: &str = "unlogged reads";
-pub(crate) const LEASES: &str = "leases";
+/// The condition that reads rely on a lease.
+pub const LEASES: &str = "leases";
 const FOLLOWER_READS: &str = "reads at followers";
 
 const LEARNERS: &str = "learners";
@@ -137,12 +140,12 @@ pub struct Conditions(BTreeSet<String>);
 
 impl Conditions {
     /// Those that this plan asks for. A run may get more, if its members change.
-    pub(crate) fn of_plan(plan: &Plan) -> Self {
+    pub fn of_plan(plan: &Plan) -> Self {
         Self::with_faults(plan, &Vec::from_iter(plan.actions().map(|action| action.kind())))
     }
 
     /// Those that a run has had up to this time.
-    pub(crate) fn of_run(plan: &Plan, assessment: &Assessment, until: Time) -> Self {
+    pub fn of_run(plan: &Plan, assessment: &Assessment, until: Time) -> Self {
         let begun = assessment.faults.iter().filter(|it| it.from_ns.is_some_and(|ns| ns <= until.nanos()));
         let asked = Self::with_faults(plan, &Vec::from_iter(begun.map(|fault| fault.action)));
         let memberships = assessment.memberships.iter().filter(|(since, _)| *since <= until);
@@ -164,7 +167,7 @@ impl Conditions {
     }
 
     /// Takes these conditions out of a plan. The result can be run, but need not be a valid scenario.
-    pub(crate) fn remove_from(&self, plan: &mut Plan) {
+    pub fn remove_from(&self, plan: &mut Plan) {
         for row in TABLE.iter().filter(|row| self.has(row.name)) {
             plan.faults.retain(|fault| !(row.is_fault)(fault.action.kind()));
             plan.retain_storms(|storm| !(row.is_fault)(storm.action.kind()));
@@ -177,12 +180,12 @@ impl Conditions {
 
     /// Those that say something about a bug. Most bugs need some fault, many a restart, and all of reads a
     /// read.
-    pub(crate) fn distinctive(&self) -> Self {
+    pub fn distinctive(&self) -> Self {
         self.names().filter(|name| ![FAULTS, RESTARTS, READS].contains(name)).collect()
     }
 
     /// Whether one of them concerns only reads.
-    pub(crate) fn concern_reads(&self) -> bool {
+    pub fn concern_reads(&self) -> bool {
         [READS, LEASES, FOLLOWER_READS].iter().any(|name| self.has(name))
     }
 
@@ -212,19 +215,23 @@ impl Conditions {
         self.0.is_empty()
     }
 
-    pub(crate) fn len(&self) -> usize {
+    /// The number of conditions.
+    pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    pub(crate) fn are_among(&self, others: &Self) -> bool {
+    /// Whether the others include all of these.
+    pub fn are_among(&self, others: &Self) -> bool {
         self.0.is_subset(&others.0)
     }
 
-    pub(crate) fn shared_with(&self, others: &Self) -> Self {
+    /// The conditions that both have.
+    pub fn shared_with(&self, others: &Self) -> Self {
         Self(&self.0 & &others.0)
     }
 
-    pub(crate) fn joined_with(&self, others: &Self) -> Self {
+    /// The conditions that either has.
+    pub fn joined_with(&self, others: &Self) -> Self {
         Self(&self.0 | &others.0)
     }
 }

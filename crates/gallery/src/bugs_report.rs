@@ -5,10 +5,10 @@ use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
-use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted, moment, short};
 use squall_language::scenario::Errors;
 use squall_render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
+use squall_system::progress::Progress;
 
 /// Distance between the first seeds of two hunts.
 pub const APART: u64 = 10_000;

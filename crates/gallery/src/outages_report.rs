@@ -3,11 +3,11 @@
 use super::{Situation, Told};
 use serde_json::{Value, json};
 use squall_experiment::Runner;
-use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted, moment, percent};
 use squall_language::scenario::Errors;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
+use squall_system::progress::Progress;
 use std::ops::Range;
 
 /// Percentage of runs in which the right faults have to be blamed.

@@ -6,10 +6,10 @@ use squall_core::plan::Profile;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
 use squall_fuzzer::fuzz::Strategy;
-use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted};
 use squall_render::page::{FAINT, Form, Grid, Page};
 use squall_render::times::short_ns;
+use squall_system::progress::Progress;
 
 /// Distance between the first seeds of two hunts.
 const APART: u64 = 1_000_000;

@@ -8,7 +8,7 @@
 use crate::machine_code::MachineCode;
 use crate::optimiser::{Mark, Optimiser, PastUse};
 use crate::prepare::{Prepared, prepare};
-use squall_fuzzer::runner::Progress;
+use squall_system::progress::Progress;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};

@@ -5,7 +5,7 @@
 
 use crate::machine_code::{MachineCode, cache};
 use crate::prepare::Prepared;
-use squall_fuzzer::runner::Progress;
+use squall_system::progress::Progress;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock, RwLock};

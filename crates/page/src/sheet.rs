@@ -15,7 +15,8 @@ use squall_core::plan::Plan;
 use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{self, Likelihood, Run};
+use squall_findings::Likelihood;
+use squall_fuzzer::runner::{self, Run};
 use squall_judges::report::{Judgement, Lag, Leadership, Outage, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
@@ -324,7 +325,7 @@ fn inboxes(plan: &Plan) -> Vec<Option<u32>> {
 }
 
 fn proofs(plan: &Plan, report: &Report) -> Vec<Proof> {
-    let broken = runner::broken_rules(plan, report).told.into_iter();
+    let broken = squall_findings::broken_rules(plan, report).told.into_iter();
     broken
         .map(|it| Proof {
             record: it.violation.record,

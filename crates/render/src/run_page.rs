@@ -2,7 +2,8 @@
 
 use super::text;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{Likelihood, Run};
+use squall_findings::Likelihood;
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Report, with_other};
 use squall_page::{Additions, Lesson, Recorder, Sheet};
 

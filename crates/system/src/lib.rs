@@ -1,4 +1,5 @@
-//! The operating system: files, the real clock, other processes and the server of `squall play`.
+//! The operating system: files, the real clock, progress bars, other processes and the server of `squall
+//! play`.
 //!
 //! None of it affects a record of a run.
 //!
@@ -9,5 +10,6 @@ pub mod build;
 pub mod files;
 pub mod lab;
 pub mod play_server;
+pub mod progress;
 pub mod second_process;
 pub mod stopwatch;

@@ -1,7 +1,7 @@
 //! Announces a long wait on standard error, also in a pipe, where no progress shows.
 
-use squall_fuzzer::failure_modes::ClusterUnderTest;
-use squall_fuzzer::runner::Progress;
+use squall_failure_modes::ClusterUnderTest;
+use squall_system::progress::Progress;
 use squall_system::stopwatch::Stopwatch;
 use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -24,9 +24,8 @@ use squall_campaign::{
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::RowId;
+use squall_failure_modes::RowId;
 use squall_fuzzer::fuzz::SERIES;
-use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted, wrap};
 use squall_judges::report::{Host, with_other};
 use squall_render::ci::Invalid;
@@ -35,6 +34,7 @@ use squall_system::files;
 use squall_system::files::create_folder;
 use squall_system::files::kinds::Kind;
 use squall_system::files::uses::refuse_unwritable;
+use squall_system::progress::Progress;
 use std::io;
 use std::num::NonZeroU64;
 use std::ops::Range;

@@ -10,7 +10,7 @@ use crate::fuzz::failure_modes::{TableBaseline, TableReport, follow_up};
 use squall_campaign::Header;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Revision, not_tested, usual_runs};
+use squall_failure_modes::{ClusterUnderTest, Revision, not_tested, usual_runs};
 use squall_judges::report::{RunVerdict, arguments_for, note_edited};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory, with_datagrams};

@@ -8,7 +8,7 @@ use crate::cli::{Failure, Output, Status, answer};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
 use crate::fuzz::failure_modes::{SavedTable, TableBaseline, TableReport};
 use squall_experiment::{Budget, Runner};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, RowId};
+use squall_failure_modes::{ClusterUnderTest, RowId};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{RunVerdict, arguments_for, option_for, program_for, shell_word};
@@ -156,7 +156,7 @@ impl TableOptions {
         let replaced = self.save_baseline.as_ref().filter(|_| self.save_baseline != self.baseline);
         let Some(path) = replaced.filter(|path| path.is_file()) else { return Ok(()) };
         let text = read_text(path, files::LONGEST_REPORT, "baseline").unwrap_or_default();
-        if squall_fuzzer::fuzz::ProfileBaseline::is_meant_by(&text) {
+        if squall_findings::ProfileBaseline::is_meant_by(&text) {
             return Err(would_replace(path, "a profile"));
         }
         match SavedTable::parse(&text) {

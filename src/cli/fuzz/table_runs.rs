@@ -8,12 +8,13 @@ use squall_campaign::{Sample, Seeds};
 use squall_experiment::Runner;
 
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{
+use squall_failure_modes::{
     ClusterUnderTest, Excuses, NumberedRun, RowId, RunRequest, SeedRun, Table, Workers, shows_weakness,
     usual_runs,
 };
-use squall_fuzzer::runner::{FileError, Progress};
+use squall_fuzzer::runner::FileError;
 use squall_system::files;
+use squall_system::progress::Progress;
 use squall_system::stopwatch::Stopwatch;
 use std::sync::atomic::{AtomicU64, Ordering};
 

@@ -11,7 +11,7 @@ use crate::run::scenario_runs::Scenario;
 use squall_campaign::Seeds;
 use squall_core::plan::Plan;
 use squall_experiment::Runner;
-use squall_fuzzer::failure_modes::ClusterUnderTest;
+use squall_failure_modes::ClusterUnderTest;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::Detail;
 use squall_render::{html, markdown};

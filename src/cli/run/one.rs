@@ -9,7 +9,6 @@ use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
 use squall_experiment::batch::{Figures, idle_effects};
 use squall_explain::explanation::likelihood;
-use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Coverage, Host, Report, Timeline, with_other};
 use squall_render::ci::Cases;
 use squall_render::links::Links;
@@ -18,6 +17,7 @@ use squall_render::report_files::write_run_report;
 use squall_render::{html, json, markdown, run_page, text, verdict_words};
 use squall_system::files::page::PageFile;
 use squall_system::files::trace::{Format, NoTrace, TraceFile};
+use squall_system::progress::Progress;
 use squall_system::stopwatch::timed;
 use std::path::Path;
 

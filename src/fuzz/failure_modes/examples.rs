@@ -2,7 +2,7 @@
 
 use super::SavedTable;
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Row, RowId};
+use squall_failure_modes::{ClusterUnderTest, Demand, Row, RowId};
 
 const MILLISECOND: u64 = 1_000_000;
 

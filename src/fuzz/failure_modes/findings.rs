@@ -2,7 +2,7 @@
 
 use super::fix::{Extent, Planning, RemedyPlan};
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_failure_modes::{Row, RowId};
 use squall_judges::report::RunVerdict;
 
 /// One weakness.

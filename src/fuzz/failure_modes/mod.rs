@@ -1,4 +1,4 @@
-//! The report of `squall fuzz SCENARIO`, whose table `squall_fuzzer::failure_modes` makes.
+//! The report of `squall fuzz SCENARIO`, whose table `squall_failure_modes` makes.
 //!
 //! A [`TableReport`] has the rows and the verdict. Its `findings` join the rows that fail alike, and its
 //! `fix` changes the user's file so that they pass. A [`SavedTable`] can be a [`TableBaseline`], and the

@@ -4,7 +4,7 @@ use super::TableReport;
 use super::text::time;
 use squall_core::plan::{Expectation, Storm};
 use squall_experiment::FEWEST;
-use squall_fuzzer::failure_modes::{Family, Figure, Row, RowId, RowStatus, ServiceGrade, StaleReads};
+use squall_failure_modes::{Family, Figure, Row, RowId, RowStatus, ServiceGrade, StaleReads};
 use squall_judges::report::format::{at_most, count, counted};
 use std::collections::BTreeSet;
 

@@ -13,7 +13,7 @@ use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_experiment::Runner;
 use squall_experiment::verdict::Total;
-use squall_fuzzer::failure_modes::{
+use squall_failure_modes::{
     ClusterUnderTest, Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Revision, Row, RowId,
     RowStatus, Table, not_tested, verdict_of_table,
 };

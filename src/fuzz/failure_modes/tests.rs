@@ -1,7 +1,7 @@
 //! The standing of rows and the verdict of a table, on constructed figures.
 
 use super::examples::{ExampleRow, goal, id, row, under_test};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Excuses, RowId, verdict_of_table};
+use squall_failure_modes::{ClusterUnderTest, Demand, Excuses, RowId, verdict_of_table};
 use squall_judges::report::RunVerdict::{self, Expectation, Pass, Safety, Vacuous};
 
 fn verdict(under_test: &ClusterUnderTest, rows: &[ExampleRow], excuses: &Excuses) -> RunVerdict {

@@ -10,7 +10,7 @@ use super::notes::{
 use super::page::Content;
 use anstyle::Style;
 use squall_experiment::metric::LONGEST_OUTAGE;
-use squall_fuzzer::failure_modes::{Row, RowId, RowStatus, ServiceGrade};
+use squall_failure_modes::{Row, RowId, RowStatus, ServiceGrade};
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
 use squall_render::batch::total_text_as;

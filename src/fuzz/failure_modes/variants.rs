@@ -12,7 +12,7 @@ use squall_experiment::metric::{
 use squall_experiment::ranking::{Combination, Setup, Sweep};
 use squall_experiment::verdict::Total;
 use squall_experiment::{Metric, Ruling};
-use squall_fuzzer::failure_modes::{Figure, Row, RowId};
+use squall_failure_modes::{Figure, Row, RowId};
 use squall_judges::report::{RunVerdict, shell_word};
 use squall_language::scenario::Assignment;
 use squall_render::batch::sweep::sentences;

@@ -1,6 +1,6 @@
 //! The revision of a table that states none. Releases after 0.1.21 state it, so this file does not grow.
 
-use squall_fuzzer::failure_modes::{Revision, Row};
+use squall_failure_modes::{Revision, Row};
 
 /// Tells the revision by what the `rows` of a file have, since the oldest files name no `version` either.
 pub(super) fn unstated_revision(rows: &[Row], version: Option<&str>) -> Revision {

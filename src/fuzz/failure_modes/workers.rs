@@ -1,9 +1,9 @@
 //! Lends a table the threads and the time limit of a [`Runner`].
 
 use squall_experiment::Runner;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, NumberedRun, Table, Workers};
-use squall_fuzzer::runner::Progress;
+use squall_failure_modes::{ClusterUnderTest, NumberedRun, Table, Workers};
 use squall_system::files::was_interrupted;
+use squall_system::progress::Progress;
 
 /// The workers of the tables that the gate and the plan make for themselves.
 pub(super) struct RunnerWorkers(Runner);

@@ -2,7 +2,7 @@
 
 use super::{CHECK_QUORUM, Cluster, GOAL, items, named};
 use serde_json::json;
-use squall_fuzzer::failure_modes::{SeedRun, Table};
+use squall_failure_modes::{SeedRun, Table};
 use std::collections::BTreeSet;
 use std::fs;
 

@@ -18,7 +18,7 @@ mod whole_file;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, Row, RowId, SeedRun, Table};
+use squall_failure_modes::{ClusterUnderTest, Excuses, Row, RowId, SeedRun, Table};
 use std::fs;
 use std::process::Output;
 

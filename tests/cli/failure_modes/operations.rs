@@ -2,7 +2,7 @@
 
 use super::super::{exits, squall, stderr};
 use super::{Cluster, GOAL, items, named, parsed};
-use squall_fuzzer::failure_modes::{Demand, Family, RowId, RowStatus};
+use squall_failure_modes::{Demand, Family, RowId, RowStatus};
 use squall_language::scenario;
 
 const CLEANUP: &str = r#"(on: Stays(Down, "3s"), while: Voter, do: Remove(EventNode), automation: true)"#;

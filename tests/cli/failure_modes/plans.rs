@@ -4,7 +4,7 @@ use super::super::{exits, printed_until, squall, stderr, stdout};
 use super::{Cluster, GOAL, PRE_VOTE, items, named, parsed};
 use crate::common::some_of;
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::ClusterUnderTest;
+use squall_failure_modes::ClusterUnderTest;
 use std::fs;
 
 const TWO_ROUNDS: &[&str] = &["--seeds", "0..58"];

@@ -2,7 +2,7 @@
 
 use super::{Cluster, GOAL, exits, named, squall, stdout};
 use squall::Run;
-use squall_fuzzer::failure_modes::SeedRun;
+use squall_failure_modes::SeedRun;
 use squall_judges::report::RunVerdict;
 
 #[test]

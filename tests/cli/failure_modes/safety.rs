@@ -1,7 +1,7 @@
 //! What the table says of each setting that waives a safety rule in `run`.
 
 use super::{Cluster, exits, named, parsed, squall};
-use squall_fuzzer::failure_modes::SeedRun;
+use squall_failure_modes::SeedRun;
 use std::fs;
 
 const LEASES: &str = "raft: (pre_vote: true, check_quorum: true, sticky: true, read: Lease)";

@@ -4,7 +4,7 @@ use super::super::{exits, stderr, stdout};
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
 use serde_json::json;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::SeedRun;
+use squall_failure_modes::SeedRun;
 use squall_judges::report::{Judgement, RunVerdict};
 use std::fs;
 

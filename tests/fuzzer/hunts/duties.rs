@@ -5,7 +5,7 @@ use crate::common::some_of;
 use crate::hunt::{hunt_over, profile, shipped};
 use squall_core::plan::{Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{self, Hunt, RandomRun, Run};
+use squall_fuzzer::runner::{Hunt, RandomRun, Run};
 use squall_judges::report::{Assessment, Livelock, Point, RunVerdict};
 use squall_language::scenario::write;
 use std::collections::BTreeSet;
@@ -51,7 +51,7 @@ fn a_feature_that_does_nothing_is_a_finding_that_replays() {
 
         let signature = Failure::of(&assessment).expect("it has failed").signature;
         assert!(
-            runner::shrunk::named(plan.clone(), &signature, true).description().contains(demand),
+            squall_findings::shrunk::named(plan.clone(), &signature, true).description().contains(demand),
             "shrinking keeps the demand"
         );
 

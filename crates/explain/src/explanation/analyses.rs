@@ -11,10 +11,11 @@ use super::story_text::show_stories;
 use super::{document, likelihood};
 use squall_core::plan::{Implementation, Plan};
 use squall_experiment::Budget;
-use squall_fuzzer::runner::{Likelihood, Progress};
+use squall_findings::Likelihood;
 use squall_judges::report::Report;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{FAINT, Form, Page};
+use squall_system::progress::Progress;
 
 /// The events for the elections that only JSON repeats. They come on top if none are left, so that JSON and
 /// text have the same proofs and remedies.

@@ -6,7 +6,7 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
-use squall_fuzzer::runner::{self, Run};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::Cause;
 use squall_judges::report::format::{count, counted, short};
 use squall_render::json_document::JsonDocument;
@@ -43,7 +43,7 @@ impl Causes {
         let mut tallies: BTreeMap<Cause, Tally> = BTreeMap::new();
         Runner::new(threads, true).each(
             runs,
-            runner::Progress::of_runs,
+            squall_system::progress::Progress::of_runs,
             work,
             |_, outages: Vec<Explained>| {
                 for outage in outages {

@@ -12,7 +12,7 @@ use super::stories::Story;
 use super::story_text::corrected_why;
 use serde_json::{Value, json};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{self, Likelihood, Proof};
+use squall_findings::{Likelihood, Proof};
 use squall_judges::report::{Order, OrderState, Report, Task};
 use squall_render::blame_json;
 use squall_render::json::client_groups;
@@ -37,7 +37,7 @@ pub(super) fn document(
             "vacant_ns": span.vacant.nanos(),
             "cause": span.why.cause,
             "candidacies": span.why.candidacies,
-            "remedy": runner::remedy(span.why.cause).map(|(_, words)| words),
+            "remedy": squall_findings::remedy(span.why.cause).map(|(_, words)| words),
             "vacant_without_ns": explained.tried.and_then(|tried| tried.vacant).map(Duration::nanos),
             "tried": explained.tried.is_some(),
             "helps": explained.helps(),

@@ -6,7 +6,7 @@
 use super::answer::Question;
 use crate::scene::{Inspection, harness};
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{self, BrokenRules, Decisive, IdleCandidate};
+use squall_findings::{BrokenRules, Decisive, IdleCandidate};
 use squall_judges::report::Report;
 
 /// The records behind the failures of a run.
@@ -24,13 +24,14 @@ pub(super) struct Evidence {
 
 impl Evidence {
     pub(super) fn new(plan: &Plan, report: &Report, question: Question) -> Self {
-        let mut broken = runner::broken_rules(plan, report);
+        let mut broken = squall_findings::broken_rules(plan, report);
         if let Some(time) = harness::mirror_fails_at(plan, report) {
             let later = broken.told.extract_if(.., |rule| rule.violation.time > time);
             broken.more.splice(..0, later.map(|rule| rule.check));
         }
-        broken.told.extend(runner::chain_to_panic(plan, report));
-        let decisive: Vec<_> = broken.told.iter().map(|rule| runner::decisive_record(plan, rule)).collect();
+        broken.told.extend(squall_findings::chain_to_panic(plan, report));
+        let decisive: Vec<_> =
+            broken.told.iter().map(|rule| squall_findings::decisive_record(plan, rule)).collect();
 
         // The text about a single outage shows no nodes.
         let inspection = match question.outage {
@@ -40,7 +41,7 @@ impl Evidence {
 
         // A Go package has timers of its own, so the scenario does not say when it has to campaign.
         let has_harness = harness::is_used_by(plan);
-        let idle = if has_harness { None } else { runner::idle_candidate(plan, report) };
+        let idle = if has_harness { None } else { squall_findings::idle_candidate(plan, report) };
         Self { broken, decisive, idle, inspection, has_harness }
     }
 }

@@ -6,10 +6,11 @@ use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::Record;
 use squall_experiment::Budget;
-use squall_fuzzer::runner::{Jump, Likelihood, Progress};
+use squall_findings::{Jump, Likelihood};
 use squall_judges::report::format::{counted, moment};
 use squall_judges::report::{Ending, Report};
 use squall_render::page::{FAINT, ODD, Page, kind_name};
+use squall_system::progress::Progress;
 
 /// Maximum number of jumps that are named, and of events for each.
 const JUMPS: usize = 3;

@@ -7,7 +7,7 @@ use super::story_text::{corrected_why, show_proofs, untested};
 use super::words::{fault_line, is_active};
 use anstyle::Style;
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{self, Tried};
+use squall_findings::Tried;
 use squall_judges::report::format::{count, moment, short};
 use squall_judges::report::{Answer as Reply, Blame, Candidacy, Cause, Election, FaultSpan, Report};
 use squall_render::page::{FAINT, GOOD, Page};
@@ -131,7 +131,7 @@ fn took_a_vote(fault: &FaultSpan, period: &Period<'_>) -> bool {
 
 /// The result of the run without the obstacle of a span; none unless a leader came in half the time or less.
 pub(super) fn rerun_line(span: &Election, tried: Tried) -> Option<String> {
-    let (_, words) = runner::remedy(span.why.cause)?;
+    let (_, words) = squall_findings::remedy(span.why.cause)?;
     let outcome = match tried.vacant.filter(|vacant| vacant.saturating_mul(2) <= span.vacant)? {
         Duration::ZERO => "no time without a leader".into(),
         vacant => format!("a leader after {} instead of {}", short(vacant), short(span.vacant)),

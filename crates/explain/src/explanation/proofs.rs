@@ -7,8 +7,10 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_experiment::{Budget, capacity, offered_rate};
-use squall_fuzzer::runner::{self, Harm, Progress, Proof, Proven, Prover, Run, Tried};
+use squall_findings::{Harm, Proof, Proven, Prover, Tried};
+use squall_fuzzer::runner::{self, Run};
 use squall_judges::report::{Report, Suspect};
+use squall_system::progress::Progress;
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
 
@@ -213,10 +215,10 @@ impl<'a> Inquiry<'a> {
 
         // An election that is called at once says nothing about a setting that is blamed.
         let can_prove = main.blame.shares.is_empty()
-            || runner::remedy(election.why.cause).is_some_and(|(remedy, _)| !remedy.campaign);
+            || squall_findings::remedy(election.why.cause).is_some_and(|(remedy, _)| !remedy.campaign);
         if is_wanted && can_prove && share.allows(1, self.end) {
             share.budget.spend(share.cost(1, self.end));
-            self.proofs.without_obstacle = runner::without_cause(plan, election);
+            self.proofs.without_obstacle = squall_findings::without_cause(plan, election);
         }
     }
 

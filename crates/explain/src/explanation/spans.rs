@@ -3,7 +3,7 @@
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_fuzzer::runner::{self, Tried};
+use squall_findings::Tried;
 use squall_judges::report::{Election, Report};
 use squall_render::times::longest;
 use std::cmp::Reverse;
@@ -42,7 +42,7 @@ pub(super) fn explained(
     let mut time_left = report.simulated.nanos().saturating_mul(most_runs);
     let mut all = Vec::new();
     for (number, span) in spans {
-        let tried = if time_left > 0 { runner::without_cause(plan, span) } else { None };
+        let tried = if time_left > 0 { squall_findings::without_cause(plan, span) } else { None };
         time_left = time_left.saturating_sub((span.from + span.vacant).nanos());
         all.push(Explained { number, span: span.clone(), tried });
     }

@@ -9,7 +9,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::{FaultSource, Setting};
-use squall_fuzzer::runner::Harm;
+use squall_findings::Harm;
 use squall_judges::report::{Cause, Source, Suspect};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -12,7 +12,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Setting;
-use squall_fuzzer::runner::{Proof, Proven, Relief};
+use squall_findings::{Proof, Proven, Relief};
 use squall_judges::report::format::{count, counted, moment, percent, short};
 use squall_judges::report::{Lag, Report, Source};
 use squall_render::figures::lag_extent;

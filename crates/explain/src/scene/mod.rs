@@ -36,7 +36,7 @@ use squall_core::ids::{NodeId, RecordId};
 use squall_core::plan::{Event, Expectation, NodeState, Plan};
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::{self, BrokenRule, BrokenRules, Decisive};
+use squall_findings::{BrokenRule, BrokenRules, Decisive};
 use squall_judges::report::{Judgement, Order, OrderState, Report, Task};
 use steps::{Selection, Topic};
 
@@ -355,7 +355,7 @@ impl Scene {
 fn nodes_of_rule(plan: &Plan, broken: &BrokenRule, decisive: Option<&Decisive>) -> Vec<NodeId> {
     let mut nodes = decisive.map_or(Vec::new(), |decisive| decisive.nodes.clone());
     nodes.extend(broken.chain.last().and_then(|violation| violation.node.as_node()));
-    if let Some(mistake) = runner::mistake_of(plan, broken.check, &broken.violation) {
+    if let Some(mistake) = squall_findings::mistake_of(plan, broken.check, &broken.violation) {
         nodes.extend(mistake.what.facts().nodes);
     }
 

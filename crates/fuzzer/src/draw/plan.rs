@@ -25,7 +25,7 @@ pub(crate) use super::numbers::{choose, rounded};
 pub const DRAW_REVISION: u32 = 1;
 
 /// Number of seeds that stand for all runs of a profile.
-pub(crate) const SAMPLE: u64 = 100;
+pub const SAMPLE: u64 = 100;
 
 /// Only runs up to this length are made longer so that they can owe more.
 const LONGEST_EXTENDED: Duration = Duration::from_secs(60);

@@ -32,7 +32,7 @@ use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
 use crate::run::cut_short;
 use crate::run::one::Run;
-use crate::shrink::signature::Failure;
+use crate::signature::Failure;
 use allowance::Allowance;
 use conditions::Conditions;
 use rest::Ending;

@@ -7,7 +7,7 @@ use super::random_run::RandomRun;
 use super::scout::Scout;
 use super::unjudged::Unjudged;
 use crate::run::one::Run;
-use crate::shrink::signature::Signature;
+use crate::signature::Signature;
 use squall_core::ids::{Index, NodeSet};
 use squall_core::plan::{Arrival, Clients, Core, Plan, Settle};
 use squall_core::time::{Duration, Time};

@@ -14,7 +14,7 @@ use crate::liveness_bounds::probes::Probes;
 use crate::run::one::Run;
 use crate::run::{cut_short, repeat};
 use crate::script::resolve::Resolver;
-use crate::shrink::signature::Failure;
+use crate::signature::Failure;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{Coverage, Judges, Livelock, RunVerdict};

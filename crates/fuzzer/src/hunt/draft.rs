@@ -5,7 +5,7 @@ use super::settings::Hunt;
 use crate::draw::plan::{left_out, with_transport};
 use crate::learn::learner::{Choice, Learner, Lesson};
 use crate::run::cut_short;
-use crate::shrink::signature::Failure;
+use crate::signature::Failure;
 use squall_core::plan::{Implementation, Plan};
 use squall_language::adapters::Unexpressed;
 

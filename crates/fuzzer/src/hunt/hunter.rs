@@ -4,18 +4,17 @@
 //! [`Hunt::series`], and a guided run builds on those before it in its series. Series are independent, so
 //! shards take whole series, and any run can be made again from the beginning of its series.
 
-use super::accusation;
 use super::attempts::FirstAttempt;
 use super::draft::Draft;
-use super::quiet_probe;
 use super::random_run::RandomRun;
 use super::series::{LAG, Series};
 use super::settings::Hunt;
 use super::unjudged::Unjudged;
+use super::{accusation, quiet_probe};
 use crate::liveness_bounds::probes::Probes;
 use crate::run::pool::{in_order, in_turns};
 use crate::run::{cut_short, repeat};
-use crate::shrink::signature::Failure;
+use crate::signature::Failure;
 use crate::{demands, duties};
 use squall_core::plan::Plan;
 use squall_core::time::Time;

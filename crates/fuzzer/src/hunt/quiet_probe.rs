@@ -2,7 +2,7 @@
 
 use crate::run::beginning::Beginning;
 use crate::run::one::Run;
-use crate::shrink::signature::Failure;
+use crate::signature::Failure;
 use squall_core::ids::{Address, Index, NodeId};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;

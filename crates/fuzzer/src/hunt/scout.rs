@@ -8,8 +8,7 @@ use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::FloodGauge;
 use crate::liveness_bounds::probes::Probes;
 use crate::run::cut_short;
-use squall_core::ids::Address;
-use squall_core::ids::Index;
+use squall_core::ids::{Address, Index};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
@@ -23,8 +22,9 @@ pub(super) const fn is_service(expectation: &Expectation) -> bool {
 
 /// Observes a run, and ends it when a rule is broken, or once the faults are over and all that it owes has
 /// held.
-pub(crate) struct Scout {
-    pub(crate) judges: Judges,
+pub struct Scout {
+    /// The judges, which see every record.
+    pub judges: Judges,
     /// What the run reaches, if a hunt learns from it.
     pub(super) situations: Option<Situations>,
     /// Ends the run at a flood, if set.
@@ -41,13 +41,15 @@ pub(crate) struct Scout {
     goal: Option<Index>,
     /// An operation has to succeed that began at this time or later; `None` without clients.
     serves_from: Option<Time>,
-    pub(crate) has_recovered: bool,
+    /// Whether the run has ended because the cluster has recovered.
+    pub has_recovered: bool,
     /// Whether a wrong step ends the run before it has done harm.
     is_impatient: bool,
 }
 
 impl Scout {
-    pub(crate) fn new(plan: &Plan, judges: Judges, coverage: Option<Coverage>) -> Self {
+    /// The scout of a run of this plan.
+    pub fn new(plan: &Plan, judges: Judges, coverage: Option<Coverage>) -> Self {
         let wait = plan.cluster.raft.election_timeout.1;
         let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
         let may_end = !plan.expectations.iter().any(is_service);
@@ -110,7 +112,7 @@ impl Observer for Scout {
         if let Some(situations) = &mut self.situations {
             situations.before(self.judges.view(), record);
         }
-        self.judges.observe(record);
+        self.judges.observe_in_place(record);
         if let Some(situations) = &mut self.situations {
             situations.after(self.judges.view(), record);
         }

@@ -25,7 +25,6 @@ const RARE_DUTY_EVERY: u64 = 8;
 
 /// The settings of random runs.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct Hunt<'a> {
     /// What may happen.
     pub profile: &'a Profile,

@@ -2,73 +2,74 @@
 //! and again for each of them if not. These runs have no digest.
 
 use super::panics::{Panicked, contain};
+use super::running::{Paused, Running, Watcher};
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::{FaultSource, Observer};
-use squall_core::world::World;
-use squall_language::adapters;
 use std::cell::OnceCell;
 
-/// A world with any observer.
-pub(crate) type Running<'p, 'o> = World<'p, &'o mut dyn Observer>;
-
 /// A run up to some time.
-pub(crate) struct Beginning<'p, O> {
+pub struct Beginning<'p, O> {
     plan: &'p Plan,
-    pub(crate) until: Time,
+    /// The end of the beginning.
+    pub until: Time,
     /// The observer before the first record.
     observer: O,
     /// The faults that hit nothing from some time on.
-    pub(crate) left_out: Vec<(FaultSource, Time)>,
+    pub left_out: Vec<(FaultSource, Time)>,
     /// The world and the observer at its end; `None` if the world can't be copied.
-    reached: OnceCell<Option<(World<'p, ()>, O)>>,
+    reached: OnceCell<Option<(Paused<'p>, O)>>,
 }
 
 impl<'p, O: Observer + Clone> Beginning<'p, O> {
     /// All events before `until`. Nothing is simulated yet.
-    pub(crate) const fn new(plan: &'p Plan, until: Time, observer: O) -> Self {
+    pub const fn new(plan: &'p Plan, until: Time, observer: O) -> Self {
         Self { plan, until, observer, left_out: Vec::new(), reached: OnceCell::new() }
     }
 
     /// Lets `rest` go on from the end of the beginning. Returns an observer that has seen the whole run.
-    pub(crate) fn go_on<T>(&self, rest: impl FnOnce(Running<'p, '_>) -> T) -> (O, Result<T, Panicked>) {
+    pub fn go_on<T>(&self, rest: impl FnOnce(Running<'p, '_>) -> T) -> (O, Result<T, Panicked>) {
         let reached = self.reached.get_or_init(|| self.reach()).as_ref();
         let mut observer = reached.map_or(&self.observer, |(_, observer)| observer).clone();
-        if let Some(world) = reached.and_then(|(world, _)| world.copy(&mut observer as &mut dyn Observer)) {
+        if let Some(world) = reached.and_then(|(world, _)| world.go_on(&mut observer)) {
             let result = contain(|| rest(world));
             return (observer, result);
         }
         let mut observer = self.observer.clone();
         let result = contain(|| {
-            let mut world = self.start(&mut observer);
+            let mut world = start(self.plan, &self.left_out, &mut observer);
             world.run_until(self.until);
             rest(world)
         });
         (observer, result)
     }
 
-    fn reach(&self) -> Option<(World<'p, ()>, O)> {
+    fn reach(&self) -> Option<(Paused<'p>, O)> {
         if self.until == Time::ZERO {
             return None;
         }
         let mut observer = self.observer.clone();
         let world = contain(|| {
-            let mut world = self.start(&mut observer);
+            let mut world = start(self.plan, &self.left_out, &mut observer);
             // Find out early if the run would be in vain.
-            world.copy(())?;
+            Paused::of(&world)?;
             world.run_until(self.until);
-            world.copy(())
+            Paused::of(&world)
         });
         Some((world.ok()??, observer))
     }
+}
 
-    fn start<'o>(&self, observer: &'o mut dyn Observer) -> Running<'p, 'o> {
-        let software = adapters::of(self.plan.cluster.implementation);
-        let mut world = World::new(self.plan, software, self.plan.seed, observer);
-        world.skip_digest();
-        self.left_out.iter().for_each(|(source, from)| world.leave_out(*source, *from));
-        world
-    }
+/// Not a method of the generic type, so that it is compiled here.
+fn start<'p, 'o>(
+    plan: &'p Plan,
+    left_out: &[(FaultSource, Time)],
+    observer: &'o mut dyn Observer,
+) -> Running<'p, 'o> {
+    let mut world = Running::new(plan, plan.seed, Watcher::Any(observer));
+    world.0.skip_digest();
+    left_out.iter().for_each(|(source, from)| world.0.leave_out(*source, *from));
+    world
 }
 
 #[cfg(test)]

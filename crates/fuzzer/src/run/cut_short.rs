@@ -7,11 +7,10 @@
 //! A process gets no patience. Its steps take hundreds of times as long, and broken software often floods its
 //! peers.
 
-use super::findings::statable;
 use super::one::Run;
 use crate::script::resolve::Resolver;
-use crate::shrink::remove::{drop_events_after_end, drop_recovery};
-use crate::shrink::signature::Failure;
+use crate::script::valid::{drop_events_after_end, drop_recovery, statable};
+use crate::signature::Failure;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{Assessment, Judges};

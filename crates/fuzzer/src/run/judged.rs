@@ -5,6 +5,7 @@ use super::determinism::Checkpoints;
 use super::impossible_effects::ending_of;
 use super::one::Run;
 use super::panics::Panicked;
+use super::running::Watcher;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
@@ -36,14 +37,14 @@ impl<'plan> Run<'plan, '_> {
 
     /// Judges the run as one of many, without looking for causes. It ends at the first of the `checkpoints`
     /// at which it `is_decided`.
-    pub(crate) fn judge_until_decided(
+    pub fn judge_until_decided(
         self,
         checkpoints: &[Time],
         mut is_decided: impl FnMut(&Judges, Time) -> bool,
     ) -> JudgedRun<'plan> {
         let mut judges = Judges::new(&self.plan).without_causes();
         let mut until = None;
-        let ended = self.simulate(&mut judges, checkpoints, &mut |judges, now| {
+        let ended = self.simulate(Watcher::Judges(&mut judges), checkpoints, &mut |judges, now| {
             until = is_decided(judges, now).then_some(now);
             until.is_some()
         });
@@ -52,23 +53,18 @@ impl<'plan> Run<'plan, '_> {
 
     /// The run as one of many, which these judges have seen already. A caller that ends a run early or
     /// branches it simulates the run itself, and goes on from here.
-    pub(crate) fn seen_by(mut self, judges: Judges, ended: Result<End, Panicked>) -> JudgedRun<'plan> {
+    pub fn seen_by(mut self, judges: Judges, ended: Result<End, Panicked>) -> JudgedRun<'plan> {
         self.seed_plan();
         self.one_of_many().into_judged(judges, ended)
     }
 
-    /// Simulates the run for the judges and its observers. Judges that are alone have their own, faster copy
-    /// of the world.
+    /// Simulates the run for the judges and its observers.
     pub(super) fn show_to(&mut self, judges: &mut Judges) -> Result<End, Panicked> {
         let others = &mut std::mem::take(&mut self.observers);
-        if !others.is_empty() {
-            self.watch(&mut Both { judges, others, others_may_end: false })
-        } else if cfg!(debug_assertions) {
-            // Such a build makes no records in place, so a second copy of the world would only take time to
-            // compile.
-            self.watch(judges)
+        if others.is_empty() {
+            self.simulate(Watcher::Judges(judges), &[], &mut |_, _| false)
         } else {
-            self.simulate(judges, &[], &mut |_, _| false)
+            self.watch(&mut Both { judges, others, others_may_end: false })
         }
     }
 
@@ -122,7 +118,7 @@ pub struct JudgedRun<'plan> {
     pub outcome: Outcome,
     plan: Cow<'plan, Plan>,
     /// The time at which it was ended on purpose, if it was.
-    pub(crate) until: Option<Time>,
+    pub until: Option<Time>,
     disturbance: Option<Duration>,
     is_one_of_many: bool,
 }
@@ -158,7 +154,7 @@ impl JudgedRun<'_> {
     }
 
     /// The last records before the first violation, for which the run is repeated up to there.
-    pub(crate) fn evidence(&self) -> Option<Evidence> {
+    pub fn evidence(&self) -> Option<Evidence> {
         let mut kept = LastRecords::up_to(self.judges.first_violation()?);
         self.repeat_for(&mut kept);
         kept.into_evidence()

@@ -1,12 +1,11 @@
 //! Stops a run at some time, to look at its state.
 
 use super::panics::{Panicked, contain};
+use super::running::{Running, Watcher};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::Observer;
-use squall_core::world::{View, World};
+use squall_core::world::View;
 use squall_judges::report::{FaultSpan, Judges};
-use squall_language::adapters;
 
 /// The state of a run at some time.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,10 +24,9 @@ pub struct Look {
 /// If the run panicked before.
 pub fn look(plan: &Plan, time: Time, judges: &mut Judges) -> Result<Look, Panicked> {
     let mut view = contain(|| {
-        let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, plan.seed, &mut *judges as &mut dyn Observer);
+        let mut world = Running::new(plan, plan.seed, Watcher::Judges(judges));
         world.run_until((time + Duration::from_nanos(1)).min(Time::ZERO + plan.duration));
-        world.view()
+        world.0.view()
     })?;
     view.leader = judges.metrics().effective_leader().map(|(leader, _)| leader);
     let mut faults = judges.metrics().faults();

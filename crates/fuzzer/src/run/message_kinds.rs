@@ -18,7 +18,7 @@ pub fn kind_name(kind: u8) -> &'static str {
 
 /// The name of a kind of message in a run of this implementation. Software that is handed in
 /// names its own kinds.
-pub(crate) fn kind_name_in(implementation: Implementation, kind: u8) -> &'static str {
+pub fn kind_name_in(implementation: Implementation, kind: u8) -> &'static str {
     let own = adapters::handed_in(implementation).map_or("unknown", |software| software.kind_name(kind));
     if own == "unknown" { kind_name(kind) } else { own }
 }

@@ -2,16 +2,18 @@
 
 use super::abandon;
 use super::panics::{Panicked, contain};
+use super::running::{Running, Watcher};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
-use squall_core::world::{End, World};
+use squall_core::world::End;
+use squall_judges::report::Judges;
 use squall_language::adapters::{self, SharedSoftware};
 use squall_language::scenario::{self, Errors};
 use std::borrow::Cow;
 
 /// Number of steps in which a run reports its progress.
-pub(super) const PROGRESS_STEPS: u64 = 200;
+pub const PROGRESS_STEPS: u64 = 200;
 
 /// Builds one run of a scenario. [`Run::judge`] simulates it.
 ///
@@ -110,31 +112,30 @@ impl<'plan, 'run> Run<'plan, 'run> {
         Self { has_digest: false, ..self }
     }
 
-    /// Simulates the run without judges, for one observer that may end it. All such observers share one
-    /// compiled copy of the world.
+    /// Simulates the run without judges, for one observer that may end it.
     ///
     /// # Errors
     /// If the run panicked. The observer has then seen all records up to the panic.
     #[doc(hidden)]
     pub fn watch(&self, observer: &mut dyn Observer) -> Result<End, Panicked> {
         assert!(self.observers.is_empty(), "only a judged run has further observers");
-        self.simulate(observer, &[], &mut |_, _| false)
+        self.simulate(Watcher::Any(observer), &[], &mut |_, _| false)
     }
 
-    /// Simulates the run, and ends it at the first of the `checkpoints` at which the observer shows that it
+    /// Simulates the run, and ends it at the first of the `checkpoints` at which its judges show that it
     /// `is_decided`.
-    pub(super) fn simulate<O: Observer>(
+    pub(super) fn simulate(
         &self,
-        observer: O,
+        watcher: Watcher<'_>,
         checkpoints: &[Time],
-        is_decided: &mut dyn FnMut(&O, Time) -> bool,
+        is_decided: &mut dyn FnMut(&Judges, Time) -> bool,
     ) -> Result<End, Panicked> {
         let plan = &*self.plan;
         let end = Time::ZERO + plan.duration;
         let end = self.until.map_or(end, |until| until.min(end));
 
         let ended = contain(|| {
-            let mut world = World::new(plan, adapters::of(plan.cluster.implementation), self.seed, observer);
+            let Running(mut world) = Running::new(plan, self.seed, watcher);
             if !self.has_digest {
                 world.skip_digest();
             }
@@ -153,7 +154,10 @@ impl<'plan, 'run> Run<'plan, 'run> {
             let mut checkpoints = checkpoints.iter().copied().peekable();
             abandon::run_in_slices(end, is_process, |time| {
                 while let Some(checkpoint) = checkpoints.next_if(|checkpoint| *checkpoint <= time) {
-                    if !world.run_until(checkpoint) || is_decided(world.observer(), checkpoint) {
+                    let goes_on = world.run_until(checkpoint);
+                    if !goes_on
+                        || matches!(world.observer(), Watcher::Judges(judges) if is_decided(judges, checkpoint))
+                    {
                         return false;
                     }
                 }

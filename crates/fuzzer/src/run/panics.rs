@@ -32,7 +32,7 @@ thread_local! {
 }
 
 /// Calls `work`, and returns a panic as an error.
-pub(crate) fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Panicked> {
+pub fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Panicked> {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {
         let outside = panic::take_hook();

@@ -3,7 +3,7 @@
 use super::determinism::{Difference, advice_for};
 use super::message_kinds::kind_name_in;
 use super::one::Run;
-use crate::shrink::signature::{Failure, Signature};
+use crate::signature::{Failure, Signature};
 use squall_core::plan::Implementation;
 use squall_core::trace::{Observer, Record};
 use squall_judges::report::{Assessment, Judges, RunVerdict};
@@ -65,14 +65,14 @@ pub fn repeat(
 ///
 /// Such a rule is no part of the records. It may depend on a clock or on other runs, and break only
 /// sometimes.
-pub(crate) fn keep_own_violation(first: Assessment, again: &mut Assessment) {
+pub fn keep_own_violation(first: Assessment, again: &mut Assessment) {
     if Signature::of(again).is_none() && matches!(Signature::of(&first), Some(Signature::OwnRule(_))) {
         (again.verdict, again.checks) = (first.verdict, first.checks);
     }
 }
 
 /// Whether a run is known to be deterministic.
-pub(crate) fn is_deterministic(run: &Run<'_, '_>) -> bool {
+pub fn is_deterministic(run: &Run<'_, '_>) -> bool {
     run.plan.cluster.implementation == Implementation::Squall && run.disturbance.is_none()
 }
 

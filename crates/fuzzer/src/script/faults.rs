@@ -5,7 +5,7 @@ use squall_core::plan::{End, Fault, Start, Target};
 use squall_core::time::Time;
 
 /// When a scripted fault begins.
-pub(crate) fn begin(fault: &Fault) -> Time {
+pub fn begin(fault: &Fault) -> Time {
     match fault.start {
         Start::At(at) => at,
         Start::When { .. } => Time::ZERO,
@@ -13,7 +13,7 @@ pub(crate) fn begin(fault: &Fault) -> Time {
 }
 
 /// When a scripted fault ends.
-pub(crate) fn finish(fault: &Fault) -> Option<Time> {
+pub fn finish(fault: &Fault) -> Option<Time> {
     match fault.end {
         End::Never | End::When(_) => None,
         End::Until(until) => Some(until),
@@ -22,7 +22,7 @@ pub(crate) fn finish(fault: &Fault) -> Option<Time> {
 }
 
 /// The simplest target for a set of nodes.
-pub(crate) fn target_for(nodes: NodeSet) -> Target {
+pub fn target_for(nodes: NodeSet) -> Target {
     match nodes.iter().collect::<Vec<_>>()[..] {
         [node] => Target::Node(node),
         _ => Target::Nodes(nodes),

@@ -3,3 +3,4 @@
 
 pub(crate) mod faults;
 pub(crate) mod resolve;
+pub(crate) mod valid;

@@ -8,7 +8,8 @@ pub use overlaps::overlapping_faults;
 
 use squall_core::collections::SortedSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{Harm, Proof, Proven, Prover, Run};
+use squall_findings::{Harm, Proof, Proven, Prover};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{FaultSpan, Outage, Report, RunVerdict, Suspect};
 
 /// One outage, and what the runs without each fault say about its blame.

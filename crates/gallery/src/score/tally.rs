@@ -5,10 +5,11 @@ use serde::Serialize;
 use serde_json::json;
 use squall_core::plan::Plan;
 use squall_experiment::Runner;
-use squall_fuzzer::runner::{Progress, Proof};
+use squall_findings::Proof;
 use squall_judges::report::format::{count, counted, moment, percent, short};
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{BAD, FAINT, Form, Grid, Page};
+use squall_system::progress::Progress;
 use std::ops::Range;
 
 /// Number of wrong blames that the text shows.

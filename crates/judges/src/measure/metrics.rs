@@ -619,27 +619,10 @@ impl Metrics {
             }
         }
     }
-}
 
-impl Observer for Metrics {
-    fn acted(&mut self, act: Act, from: Address, to: Address) {
-        // In every run clients wait for the cluster to start. That defends against nothing.
-        let is_cold_start = self.counters.entries_committed == 0;
-        if !(is_cold_start && act == Act::Waited) {
-            self.acts.count(act, from, to);
-        }
-    }
-
-    fn hindered(&mut self, hindrance: &Hindrance) {
-        if self.ledger.is_full() {
-            self.ledger.forget(hindrance.time, self.troubles(hindrance.time));
-        }
-        self.ledger.hindered(hindrance);
-        self.elections.causes.hindered(hindrance);
-    }
-
+    /// [`observe`](Observer::observe), compiled into the caller.
     #[inline(always)]
-    fn observe(&mut self, record: &Record) {
+    pub(crate) fn observe_in_place(&mut self, record: &Record) {
         if self.unsettled.is_some_and(|at| at < record.time) {
             self.settle();
         }
@@ -710,5 +693,28 @@ impl Observer for Metrics {
                 self.rare(record);
             }
         }
+    }
+}
+
+impl Observer for Metrics {
+    fn acted(&mut self, act: Act, from: Address, to: Address) {
+        // In every run clients wait for the cluster to start. That defends against nothing.
+        let is_cold_start = self.counters.entries_committed == 0;
+        if !(is_cold_start && act == Act::Waited) {
+            self.acts.count(act, from, to);
+        }
+    }
+
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        if self.ledger.is_full() {
+            self.ledger.forget(hindrance.time, self.troubles(hindrance.time));
+        }
+        self.ledger.hindered(hindrance);
+        self.elections.causes.hindered(hindrance);
+    }
+
+    #[inline(never)]
+    fn observe(&mut self, record: &Record) {
+        self.observe_in_place(record);
     }
 }

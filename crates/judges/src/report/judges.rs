@@ -269,25 +269,12 @@ impl Judges {
     pub fn first_violation(&self) -> Option<RecordId> {
         self.checkers.first_violation()
     }
-}
 
-impl Observer for Judges {
-    fn begins(&mut self, software: &dyn Software) {
-        self.checkers.begins(software);
-        if let Some(contracts) = &mut self.contracts {
-            contracts.begins(software);
-        }
-        if let Some(audit) = &mut self.audit {
-            audit.begins(software);
-        }
-        if let Some(promised) = &mut self.promised_options {
-            promised.begins(software, &mut self.checkers);
-        }
-    }
-
+    /// [`observe`](Observer::observe), compiled into the caller. That is faster, but it is a lot of code, and
+    /// slow in a crate that is not optimised.
     #[inline(always)]
-    fn observe(&mut self, record: &Record) {
-        self.metrics.observe(record);
+    pub fn observe_in_place(&mut self, record: &Record) {
+        self.metrics.observe_in_place(record);
         if let Some(expectations) = &mut self.expectations {
             expectations.led(self.metrics.is_led());
             expectations.observe(self.checkers.view(), record);
@@ -314,6 +301,26 @@ impl Observer for Judges {
         {
             self.test_patience(first, record.id);
         }
+    }
+}
+
+impl Observer for Judges {
+    fn begins(&mut self, software: &dyn Software) {
+        self.checkers.begins(software);
+        if let Some(contracts) = &mut self.contracts {
+            contracts.begins(software);
+        }
+        if let Some(audit) = &mut self.audit {
+            audit.begins(software);
+        }
+        if let Some(promised) = &mut self.promised_options {
+            promised.begins(software, &mut self.checkers);
+        }
+    }
+
+    #[inline(never)]
+    fn observe(&mut self, record: &Record) {
+        self.observe_in_place(record);
     }
 
     #[inline(always)]

@@ -18,7 +18,7 @@ use super::unmarked;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use squall_core::encoding::{decoded, lossy_text};
-use squall_fuzzer::fuzz::BASELINE_MARK;
+use squall_findings::BASELINE_MARK;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;

@@ -8,8 +8,8 @@ use crate::fuzz::failure_modes::gate::mostly_have_few_runs;
 use crate::fuzz::failure_modes::saved::Origin;
 use crate::fuzz::failure_modes::text::time;
 use serde::{Deserialize, Serialize};
-use squall_fuzzer::failure_modes::{Revision, Row, RowId};
-use squall_fuzzer::fuzz::BASELINE_MARK;
+use squall_failure_modes::{Revision, Row, RowId};
+use squall_findings::BASELINE_MARK;
 
 const FORMAT: u32 = 2;
 

@@ -9,7 +9,7 @@ use super::gate::{Side, in_terms_of, mostly_have_few_runs};
 use super::{Difference, Gate, SavedTable, run_as_written};
 use serde::Serialize;
 use squall_experiment::Runner;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, Revision, Row, RowId, Table};
+use squall_failure_modes::{ClusterUnderTest, Excuses, Revision, Row, RowId, Table};
 use squall_judges::report::shell_word;
 
 /// A table that the user's scenario can be compared with.

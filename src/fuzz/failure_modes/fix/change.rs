@@ -12,7 +12,7 @@ use squall_explain::remedy::propose::options_and_timers::single_changes;
 use squall_explain::remedy::propose::suspects::usual_faults;
 use squall_explain::remedy::propose::validity::objection;
 use squall_explain::remedy::{Measure, Remedy};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
+use squall_failure_modes::{ClusterUnderTest, Row};
 use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, Edit};
 

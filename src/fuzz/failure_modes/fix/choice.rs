@@ -7,7 +7,7 @@
 use super::gain::Aim;
 use crate::fuzz::failure_modes::Difference;
 use squall_explain::remedy::propose::measures::Precedence;
-use squall_fuzzer::failure_modes::{Demand, Row};
+use squall_failure_modes::{Demand, Row};
 use squall_judges::report::RunVerdict;
 
 /// One step looks at this many failing rows, the worst first.

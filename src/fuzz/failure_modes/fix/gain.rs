@@ -2,7 +2,7 @@
 
 use squall_experiment::{Figure, Trial, Trials};
 use squall_explain::remedy::search::goal::fails_less;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Row, ServiceGrade};
+use squall_failure_modes::{ClusterUnderTest, Demand, Row, ServiceGrade};
 use squall_judges::report::RunVerdict;
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.

@@ -6,7 +6,7 @@ use squall_core::plan::Plan;
 use squall_explain::remedy::cost::{Burden, Cost};
 use squall_explain::remedy::propose::placement::without_witnesses;
 use squall_explain::remedy::{Measure, Remedy};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Excuses, fails_by_layout};
+use squall_failure_modes::{ClusterUnderTest, Excuses, fails_by_layout};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 

@@ -44,7 +44,7 @@ use squall_core::statistics::mean;
 use squall_experiment::{Budget, Runner};
 use squall_explain::remedy::propose::options_and_timers::missing_features;
 use squall_explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
-use squall_fuzzer::failure_modes::{
+use squall_failure_modes::{
     ClusterUnderTest, Excuses, Row, RowId, Table, shows_weakness, usual_runs, verdict_of_table,
 };
 use squall_judges::report::RunVerdict;

@@ -5,7 +5,7 @@
 use super::change::{Candidate, FileChange};
 use squall_explain::remedy::cost::{Burden, Cost};
 use squall_explain::remedy::propose::measures::{Kind, LOG_CHECK};
-use squall_fuzzer::failure_modes::ClusterUnderTest;
+use squall_failure_modes::ClusterUnderTest;
 use squall_language::scenario::Edit;
 
 /// The settings that an operator chooses freely, by the beginnings of their paths. How long clients wait is

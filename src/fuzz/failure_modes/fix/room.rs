@@ -11,7 +11,7 @@ use squall_experiment::Runner;
 use squall_explain::remedy::Setting;
 use squall_explain::remedy::propose::options_and_timers::single_changes;
 use squall_explain::remedy::rollout::deployable;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
+use squall_failure_modes::{ClusterUnderTest, Row};
 
 /// All standard defences that a cluster lacks, as one change.
 pub(super) fn defences(under_test: &ClusterUnderTest, _: &[Row]) -> Vec<Candidate> {

@@ -11,7 +11,7 @@ use squall_explain::remedy::search::goal::does_net_harm;
 use squall_explain::remedy::search::ranking::in_order;
 use squall_explain::remedy::search::rounds::rounds;
 use squall_explain::remedy::{FRESH_SEEDS, Goal};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row};
+use squall_failure_modes::{ClusterUnderTest, Row};
 use std::iter::zip;
 
 /// Maximum number of runs for each candidate.

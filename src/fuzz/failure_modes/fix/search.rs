@@ -20,7 +20,7 @@ use squall_core::time::Duration;
 use squall_explain::remedy::propose::measures::Kind;
 use squall_explain::remedy::propose::options_and_timers::single_changes;
 use squall_explain::remedy::{FRESH_SEEDS, Remedy, Setting};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
+use squall_failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 8;

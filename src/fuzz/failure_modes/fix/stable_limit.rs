@@ -4,7 +4,7 @@ use crate::fuzz::failure_modes::notes::ROOM_FOR_LUCK;
 use crate::fuzz::failure_modes::text::time;
 use squall_core::plan::Expectation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Family, Row, ServiceGrade};
+use squall_failure_modes::{ClusterUnderTest, Family, Row, ServiceGrade};
 
 /// A limit on downtime leaves room for this many.
 const SPLIT_VOTES: u64 = 2;

@@ -8,7 +8,7 @@ use super::runs::Runs;
 use super::screening::{ProvedChange, Screening};
 use super::tested::TestedVariant;
 use crate::fuzz::failure_modes::gate::Effort;
-use squall_fuzzer::failure_modes::Row;
+use squall_failure_modes::Row;
 use std::collections::BTreeMap;
 
 /// The runs of some candidates against the `present` cluster.

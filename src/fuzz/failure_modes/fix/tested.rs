@@ -5,7 +5,7 @@ use crate::fuzz::failure_modes::gate::{Effort, Side};
 use crate::fuzz::failure_modes::workers::{RunnerWorkers, follow_up};
 use crate::fuzz::failure_modes::{Difference, Gate, SavedTable};
 use squall_experiment::{Budget, Runner};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId, RowStatus, RunRequest, Table};
+use squall_failure_modes::{ClusterUnderTest, Row, RowId, RowStatus, RunRequest, Table};
 
 /// The table of a costly cluster is left incomplete once it has taken this many events, and twice those of
 /// the user's own.

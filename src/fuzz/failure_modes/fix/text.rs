@@ -7,7 +7,7 @@ use crate::fuzz::failure_modes::text::{failures, time};
 use anstyle::Style;
 use similar::TextDiff;
 use squall_core::statistics::mean;
-use squall_fuzzer::failure_modes::{Figure, Row, RowId};
+use squall_failure_modes::{Figure, Row, RowId};
 use squall_judges::report::format::counted;
 use squall_judges::report::{RunVerdict, shell_word};
 use squall_render::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, listed};

@@ -7,7 +7,7 @@ use crate::fuzz::failure_modes::SavedTable;
 use squall_core::ids::NodeId;
 use squall_core::plan::{ClientGroup, Expectation, Fault, GroupName, Machine, Mix, Moment, Plan, Span};
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Measurement, Row, clients_label};
+use squall_failure_modes::{ClusterUnderTest, Demand, Measurement, Row, clients_label};
 use std::cmp::Reverse;
 use std::iter::zip;
 

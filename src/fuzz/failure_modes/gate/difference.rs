@@ -6,7 +6,7 @@ use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
 use crate::fuzz::failure_modes::SavedTable;
 use serde::Serialize;
 use squall_experiment::Ruling;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Revision, Row, RowId};
+use squall_failure_modes::{ClusterUnderTest, Revision, Row, RowId};
 use squall_judges::report::RunVerdict;
 
 /// One regression settles the verdict, so only this many rows get the runs to confirm theirs.

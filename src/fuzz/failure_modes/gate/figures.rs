@@ -2,7 +2,7 @@
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use squall_experiment::Samples;
-use squall_fuzzer::failure_modes::{Figure, Measurement, Revision, Row, ServiceGrade};
+use squall_failure_modes::{Figure, Measurement, Revision, Row, ServiceGrade};
 use squall_judges::report::PATIENCE;
 
 /// The probability that luck makes one test find one figure of one row clearly worse. A table has hundreds of

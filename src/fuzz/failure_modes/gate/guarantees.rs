@@ -4,7 +4,7 @@ use super::counterparts::{Clients, Pair, pairs};
 use crate::fuzz::failure_modes::SavedTable;
 use squall_core::plan::Plan;
 use squall_experiment::guarantees::{Guarantee, Guarantees, may_apply_twice, reads_locally};
-use squall_fuzzer::failure_modes::{LayoutLoss, Row, RowId, ServiceGrade};
+use squall_failure_modes::{LayoutLoss, Row, RowId, ServiceGrade};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LostGuarantee {

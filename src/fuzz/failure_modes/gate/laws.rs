@@ -5,7 +5,7 @@ use super::{Difference, in_terms_of};
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::examples::{ExampleRow, row};
 use squall_core::rng::{Stream, below};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Demand, Excuses, clients_label};
+use squall_failure_modes::{ClusterUnderTest, Demand, Excuses, clients_label};
 
 const SEEDS: u64 = 200;
 const MILLISECOND: u64 = 1_000_000;

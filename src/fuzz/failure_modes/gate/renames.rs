@@ -2,7 +2,7 @@
 
 use super::counterparts::{Clients, pairs};
 use squall_core::ids::NodeId;
-use squall_fuzzer::failure_modes::ClusterUnderTest;
+use squall_failure_modes::ClusterUnderTest;
 use std::collections::BTreeMap;
 use std::iter::zip;
 

@@ -1,7 +1,7 @@
 //! Chooses the seeds of a comparison. A *round* has one seed for each test of a row. For the file as it is
 //! written, a round is that seed.
 
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
+use squall_failure_modes::{ClusterUnderTest, Row, RowId};
 use squall_judges::report::RunVerdict;
 use std::collections::BTreeSet;
 

@@ -5,7 +5,7 @@
 
 use crate::fuzz::failure_modes::SavedTable;
 use squall_experiment::{FEWEST, Ruling};
-use squall_fuzzer::failure_modes::{Demand, Figure, Row, RowId, RowStatus};
+use squall_failure_modes::{Demand, Figure, Row, RowId, RowStatus};
 
 /// The two tables that are compared. Its methods are the rules.
 pub(super) struct Rules<'a> {

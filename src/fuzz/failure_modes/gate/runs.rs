@@ -7,9 +7,7 @@ use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
 use squall_experiment::Runner;
 
-use squall_fuzzer::failure_modes::{
-    ClusterUnderTest, Excuses, Observation, Revision, Row, RowId, RunRequest, Table,
-};
+use squall_failure_modes::{ClusterUnderTest, Excuses, Observation, Revision, Row, RowId, RunRequest, Table};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A table, and those of its runs that are at hand.

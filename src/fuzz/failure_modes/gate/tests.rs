@@ -10,7 +10,7 @@ use crate::fuzz::failure_modes::version::unstated_revision;
 use serde_json::json;
 use squall_experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
 use squall_experiment::guarantees::Guarantee;
-use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss, Revision, Row};
+use squall_failure_modes::{Demand, Excuses, LayoutLoss, Revision, Row};
 use squall_judges::report::RunVerdict;
 
 const MS: u64 = 1_000_000;

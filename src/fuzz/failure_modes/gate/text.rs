@@ -9,7 +9,7 @@ use crate::fuzz::failure_modes::text::{failures, time};
 use anstyle::Style;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 use squall_experiment::Ruling;
-use squall_fuzzer::failure_modes::{Figure, LayoutLoss, clients_label};
+use squall_failure_modes::{Figure, LayoutLoss, clients_label};
 use squall_judges::report::format::{count, counted, percent};
 use squall_render::comparison::guarantee_risk;
 use squall_render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};

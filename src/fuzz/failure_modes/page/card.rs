@@ -4,7 +4,7 @@ use super::Content;
 use super::figures::{Badge, availability, how_often, leniency, sentence};
 use super::worst_runs::WorstRun;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Row, ServiceGrade};
+use squall_failure_modes::{Row, ServiceGrade};
 use squall_judges::report::{option_for, program_for, shell_word};
 use squall_render::html::{code, outage_chart};
 

@@ -4,7 +4,7 @@ use super::Content;
 use crate::fuzz::failure_modes::notes::long_time;
 use crate::fuzz::failure_modes::text::time;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Excuse, Row, RowStatus, ServiceGrade};
+use squall_failure_modes::{Excuse, Row, RowStatus, ServiceGrade};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted, percent};
 

@@ -18,7 +18,7 @@ use super::fix::RemedyPlan;
 use card::Card;
 use figures::Badge;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Family, Row};
+use squall_failure_modes::{ClusterUnderTest, Family, Row};
 use squall_render::html::{blocks, styled_page};
 use squall_render::page::Block;
 

@@ -1,7 +1,7 @@
 //! Writes the pages of the worst runs beside the table, and knows their URLs.
 
 use super::WorstRuns;
-use squall_fuzzer::failure_modes::Row;
+use squall_failure_modes::Row;
 use squall_render::run_page::FORM;
 use squall_system::files::kinds::Kind;
 use squall_system::files::uses::Files;

@@ -6,7 +6,7 @@ use maud::{Html, html};
 use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_core::trace::ActionKind;
-use squall_fuzzer::failure_modes::ClusterUnderTest;
+use squall_failure_modes::ClusterUnderTest;
 use squall_judges::report::format::counted;
 use squall_judges::report::{FaultSpan, Report};
 use std::f64::consts::TAU;

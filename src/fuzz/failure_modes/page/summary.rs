@@ -4,7 +4,7 @@ use super::Content;
 use super::figures::{Badge, how_often, sentence};
 use crate::fuzz::failure_modes::notes::is_counted;
 use maud::{Html, html};
-use squall_fuzzer::failure_modes::{Row, ServiceGrade};
+use squall_failure_modes::{Row, ServiceGrade};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::percent;
 

@@ -7,12 +7,13 @@ use maud::Html;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::Time;
 use squall_experiment::Runner;
-use squall_fuzzer::failure_modes::{ClusterUnderTest, Row, RowId};
-use squall_fuzzer::runner::{Progress, Run};
+use squall_failure_modes::{ClusterUnderTest, Row, RowId};
+use squall_fuzzer::runner::Run;
 use squall_judges::report::{Judgement, Judges, Report, RunVerdict};
 use squall_render::html::Service;
 use squall_render::run_page;
 use squall_system::files::was_interrupted;
+use squall_system::progress::Progress;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Once the pages of runs have this many bytes together, further rows get none. One has up to about 3 MB.

@@ -4,8 +4,8 @@
 //! real system has settings of its own, which allow only some combinations. etcd has a heartbeat and one
 //! timeout, HashiCorp's systems have one multiplier for all timers, and TiKV counts its timers in ticks.
 //!
-//! `squall_import::spelling` has the names of these settings. It writes them in the form of the user's own files,
-//! which a plan keeps in `written_as`.
+//! `squall_import::spelling` has the names of these settings. It writes them in the form of the user's own
+//! files, which a plan keeps in `written_as`.
 
 use crate::remedy::Setting;
 use squall_core::plan::{Plan, System};
