@@ -20,8 +20,8 @@ use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use squall_core::world::World;
-use squall_fuzzer::runner::Watcher;
-use squall_judges::report::Judges;
+use squall_judges::Judges;
+use squall_runner::Watcher;
 
 /// The measurements of a case.
 struct Measured {

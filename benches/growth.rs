@@ -19,8 +19,8 @@ use squall_core::raft::RaftSoftware;
 use squall_core::rng::Stream;
 use squall_core::time::{Duration, Time};
 use squall_core::world::World;
-use squall_fuzzer::runner::Watcher;
-use squall_judges::report::Judges;
+use squall_judges::Judges;
+use squall_runner::Watcher;
 
 /// A quantity to vary, and how to measure its cost.
 struct Quantity {

@@ -9,7 +9,7 @@ mod hunt;
 use hunt::{found, needless_faults, planted};
 use squall_core::replica::Bug;
 use squall_findings::{Shrink, attempts_like, fails, find};
-use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::draw;
 use std::time::Instant;
 
 /// Number of hunts for each bug, from seeds that lie far apart.

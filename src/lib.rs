@@ -132,7 +132,7 @@ mod markup;
 mod run;
 
 pub use squall_failure_modes::{FailureMode, FuzzReport, Fuzzer};
-pub use squall_fuzzer::runner::{JudgedRun, Run};
+pub use squall_runner::{JudgedRun, Run};
 
 /// Scenario files: RON text in, a [`Plan`](plan::Plan) or a list of errors out; and back.
 ///
@@ -191,17 +191,18 @@ pub mod plan {
 /// What a run showed. Start at [`Report`](report::Report).
 pub mod report {
     // The verdict, and what it rests on.
-    pub use squall_judges::report::{
-        Ending, Evidence, Expected, Judgement, Livelock, LostWrites, Report, RunVerdict, Untested, Waiver,
+    pub use squall_judges::{
+        Ending, Evidence, Expected, Judgement, Livelock, LostWrites, RunVerdict, Untested, Waiver,
     };
+    pub use squall_report::Report;
 
     // Faults, leaders and followers.
-    pub use squall_judges::report::{CatchUp, Cause, Counters, Election, FaultSpan, Lag, Leadership};
+    pub use squall_judges::{CatchUp, Cause, Counters, Election, FaultSpan, Leadership};
+    pub use squall_report::Lag;
 
     // The service that clients got, and why.
-    pub use squall_judges::report::{
-        Blame, ClientOutage, GroupService, Outage, Served, ServiceFigures, Share, Summary, Window,
-    };
+    pub use squall_judges::{ClientOutage, GroupService, Served, ServiceFigures, Summary, Window};
+    pub use squall_report::{Blame, Outage, Share};
 }
 
 /// The safety rules, and the verdict of a run on each.
@@ -288,7 +289,7 @@ pub mod rng {
 /// Scenarios and random runs as the tests of your crate. Start at [`Storm`](testing::Storm).
 pub mod testing {
     pub use squall_findings::testing::{Found, Storm};
-    pub use squall_fuzzer::fuzz::{Failure, Signature};
+    pub use squall_runner::{Failure, Signature};
 }
 
 /// Runs a Raft that is written for tokio. Implement [`Node`](tokio::Node), and give its

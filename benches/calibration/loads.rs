@@ -7,7 +7,7 @@ use crate::scenarios::draw_with_load;
 use crate::{FURTHER_ROUND, fuzz, row, under_test};
 use squall::Run;
 use squall_failure_modes::{ClusterUnderTest, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 const RATES: [u64; 3] = [300, 500, 1_000];
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 use squall::Run;
 use squall_core::rng::{Stream, below};
 use squall_failure_modes::{ClusterUnderTest, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::scenario;
 
 const FURTHER_RUNS: usize = 60;

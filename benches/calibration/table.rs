@@ -6,7 +6,7 @@
 use crate::scenarios::{Drawn, draw};
 use squall::{Fuzzer, Run};
 use squall_failure_modes::{ClusterUnderTest, Excuses, Observation, Row, SeedRun, Table};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::scenario;
 
 const REFERENCE_RUNS: usize = 200;

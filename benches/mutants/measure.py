@@ -22,7 +22,7 @@ COPY = ROOT / "target/mutants"
 DRIVER = COPY / "target/release/squall-mutants"
 
 # The crates that runs go through.
-HOT_CRATES = ("squall-core", "squall-judges", "squall-fuzzer")
+HOT_CRATES = ("squall-core", "squall-judges", "squall-runner", "squall-fuzzer")
 
 # A mutant may allocate without end.
 MOST_BYTES = 4 << 30

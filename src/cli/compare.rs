@@ -8,7 +8,7 @@ use super::{Failure, Output, Status, answer};
 use crate::cli::output::Printout;
 use crate::compare::implementations::{self, Work};
 use squall_core::plan::Implementation;
-use squall_judges::report::{program_for, shell_word};
+use squall_judges::{program_for, shell_word};
 use squall_language::adapters;
 use squall_render::json_document::JsonDocument;
 use squall_render::{html, markdown, text};

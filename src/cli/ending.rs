@@ -2,7 +2,7 @@
 
 use super::output::Output;
 use super::{Status, answer, junit};
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use squall_render::ci::as_text;
 use squall_system::files;
 use std::io::{IsTerminal, Write};

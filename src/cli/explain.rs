@@ -7,11 +7,10 @@ use super::shrink::Given;
 use super::{Failure, Output, Status, answer, inputs};
 use squall_core::plan::Plan;
 use squall_explain::explanation::{Causes, Explanation, Help, Question};
-use squall_fuzzer::fuzz::Strategy;
-use squall_fuzzer::runner::{self, Hunt};
-use squall_judges::report::Report;
-use squall_judges::report::format::counted;
+use squall_fuzzer::{Hunt, Strategy};
+use squall_judges::format::counted;
 use squall_language::scenario::Meant;
+use squall_report::Report;
 use squall_system::files::kinds::Kind;
 use squall_system::files::seal::sealed;
 use squall_system::files::write_file;
@@ -82,7 +81,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Remedied))?;
     let progress = squall_system::progress::Progress::of_wait("running the scenario");
-    let report = runner::Run::new(&plan).judge().report();
+    let report = squall_runner::Run::new(&plan).judge().report();
     drop(progress);
 
     let question = Question {

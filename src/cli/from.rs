@@ -4,7 +4,7 @@ use super::{Failure, Output, Status};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use squall_core::plan::System;
 use squall_import::{Recipe, SYSTEMS};
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use squall_system::files::kinds::Kind;
 use std::path::PathBuf;
 

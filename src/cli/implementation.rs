@@ -2,8 +2,8 @@
 
 use super::{Failure, process};
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::fuzz::always_left_out;
-use squall_judges::report::shell_word;
+use squall_fuzzer::always_left_out;
+use squall_judges::shell_word;
 use squall_language::adapters;
 use squall_language::scenario::nearest;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Takes from the command line what the commands in reports have to repeat.
 
 use clap::ArgMatches;
-use squall_judges::report::Invocation;
+use squall_judges::Invocation;
 use squall_language::adapters;
 
 /// Notes how this process was called. `program` is what a user types to start it.

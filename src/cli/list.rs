@@ -7,7 +7,7 @@ use crate::run::catalogue::names::{self, ANY};
 use crate::run::catalogue::{self, topics};
 use serde::Serialize;
 use squall_failure_modes::{Description, RowId};
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use squall_language::scenario::{shipped, vocabulary};
 use std::io::{self, IsTerminal};
 

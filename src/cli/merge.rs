@@ -18,9 +18,10 @@ use squall_campaign::{
 use squall_core::plan::{Implementation, Profile};
 use squall_experiment::Runner;
 use squall_failure_modes::{ClusterUnderTest, Table};
-use squall_judges::report::{Host, RunVerdict};
+use squall_judges::RunVerdict;
 use squall_language::scenario;
 use squall_render::page::Detail;
+use squall_report::Host;
 use squall_system::build;
 use squall_system::files::kinds::Kind;
 use squall_system::files::{self, NewFile, create_folder, is_same_file, write_file};

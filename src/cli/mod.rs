@@ -45,11 +45,11 @@ mod what_if;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use output::Output;
-use squall_fuzzer::runner::FileError;
-use squall_judges::report::{RunVerdict, shell_word};
+use squall_judges::{RunVerdict, shell_word};
 use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
 use squall_render::ci::{Invalid, as_text};
+use squall_runner::FileError;
 use squall_system::files::uses::Refusal;
 use std::ffi::OsString;
 use std::io::Write;
@@ -329,7 +329,7 @@ fn main_of(words: Vec<OsString>, program: Option<String>) -> ExitCode {
     // Parsing an implementation may start a program or compile a module, which takes time.
     squall_system::files::when_interrupted(ending::interrupted);
     junit::withdraw_older_results();
-    squall_fuzzer::runner::on_impossible_effect(process::refuse_adapter);
+    squall_runner::on_impossible_effect(process::refuse_adapter);
     let matches = overview::grouped(Arguments::command()).try_get_matches_from(words);
     let matches = matches.inspect(|matches| invocation::install(matches, program));
     let read = |matches| Ok((Arguments::from_arg_matches(&matches)?, what_if::Set::of(&matches)));

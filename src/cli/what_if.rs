@@ -7,7 +7,7 @@ use super::{Failure, Output};
 use crate::run::catalogue::names::Unread;
 use clap::ArgMatches;
 use squall_core::plan::Implementation;
-use squall_judges::report::{arguments_for, note_edited, shell_word};
+use squall_judges::{arguments_for, note_edited, shell_word};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Assignment, Errors, Warning};
 use std::collections::BTreeSet;

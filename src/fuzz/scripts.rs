@@ -7,11 +7,10 @@
 use squall_core::plan::Plan;
 use squall_core::trace::FaultSource;
 use squall_findings::{Finding, Shrunk, shrunk};
-use squall_fuzzer::fuzz::{Failure, Signature};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Assessment, Judgement, Part, RunVerdict};
+use squall_judges::{Assessment, Judgement, Part, RunVerdict};
 use squall_language::scenario;
 use squall_render::page::kind_name;
+use squall_runner::{Failure, Run, Signature};
 
 /// Why a run gives no script.
 pub(crate) enum NoScript {
@@ -124,6 +123,6 @@ impl<'a> Failing<'a> {
 
 /// The part of a script that the scenario language can state.
 fn statable(script: Plan) -> Result<Plan, String> {
-    squall_fuzzer::fuzz::statable(script)
+    squall_fuzzer::statable(script)
         .map_err(|why| format!("what happened can't be written as a scenario: {why}"))
 }

@@ -149,7 +149,7 @@ fn the_defaults_of_each_system_survive_a_crash() {
         let report = common::report(&plan, 1);
         assert_eq!(
             (report.verdict, report.elections.len()),
-            (squall_judges::report::RunVerdict::Pass, 2),
+            (squall_judges::RunVerdict::Pass, 2),
             "{system}"
         );
     }
@@ -191,7 +191,7 @@ fn the_goal_and_the_clients_never_follow_the_imported_timers() {
 #[test]
 fn a_failover_of_minutes_misses_the_goal() {
     let plan = common::plan(&stdout(&import("storage \"raft\" { performance_multiplier = 100 }")));
-    assert_eq!(common::report(&plan, 1).verdict, squall_judges::report::RunVerdict::Expectation);
+    assert_eq!(common::report(&plan, 1).verdict, squall_judges::RunVerdict::Expectation);
 }
 
 #[test]
@@ -543,8 +543,7 @@ fn k3s_drops_an_argument_without_a_value() {
 fn the_goal_says_when_no_timers_can_meet_it() {
     for voters in 1..=3 {
         let scenario = stdout(&import(&format!("server = true\nbootstrap_expect = {voters}")));
-        let passes =
-            common::report(&common::plan(&scenario), 1).verdict == squall_judges::report::RunVerdict::Pass;
+        let passes = common::report(&common::plan(&scenario), 1).verdict == squall_judges::RunVerdict::Pass;
         assert_eq!(scenario.contains("no timers can meet this goal"), !passes, "{scenario}");
     }
 }

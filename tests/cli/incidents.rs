@@ -6,8 +6,8 @@ use regex::Regex;
 use serde::Deserialize;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::Duration;
-use squall_judges::report::format::short;
-use squall_judges::report::{Judgement, RunVerdict};
+use squall_judges::format::short;
+use squall_judges::{Judgement, RunVerdict};
 use std::fs;
 
 const GUIDE: &str = "docs/incidents.md";

@@ -2,7 +2,7 @@
 
 use super::{exits, squall, stdout, written};
 use serde_json::Value;
-use squall_judges::report::format::{count, percent};
+use squall_judges::format::{count, percent};
 use std::fs;
 
 fn scenario(name: &str, fields: &str) -> (tempfile::TempDir, String) {

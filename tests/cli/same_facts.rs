@@ -9,7 +9,7 @@ use regex::Regex;
 use serde_json::Value;
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::format::{counted, moment, short};
+use squall_judges::format::{counted, moment, short};
 use std::collections::BTreeSet;
 use std::fs;
 

@@ -9,9 +9,9 @@ use squall_core::ids::NodeId;
 use squall_core::replica::{ChangeStep, TransferStep};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Record};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Report;
-use squall_judges::report::format::{moment, rounded};
+use squall_judges::format::{moment, rounded};
+use squall_report::Report;
+use squall_runner::Run;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The entries of the schema that take nodes down, or ask a leader for something.

@@ -5,12 +5,12 @@ use squall_campaign::Sample;
 use squall_core::plan::{Plan, Profile};
 use squall_core::replica::Bug;
 use squall_findings::Trial;
-use squall_fuzzer::fuzz::{Strategy, draw};
-use squall_fuzzer::runner::{Hunt, Run, in_order};
+use squall_fuzzer::{Hunt, Strategy, draw};
 use squall_gallery::{Breaks, Exhibit, GALLERY};
-use squall_judges::report::Report;
 use squall_language::adapters::{SharedSoftware, hand_in};
 use squall_language::scenario::read_profile;
+use squall_report::Report;
+use squall_runner::{Run, in_order};
 use std::ops::ControlFlow;
 use std::path::Path;
 

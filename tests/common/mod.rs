@@ -10,9 +10,9 @@ pub(crate) use {environment::command, seeds::some_of};
 use squall_core::plan::Plan;
 use squall_core::trace::{Observer, Record};
 use squall_core::world::End;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Report;
 use squall_language::adapters::{SharedSoftware, hand_in};
+use squall_report::Report;
+use squall_runner::Run;
 use std::path::{Path, PathBuf};
 
 /// The program, as a [`command`].

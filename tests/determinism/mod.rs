@@ -30,7 +30,7 @@ fn the_digest_does_not_depend_on_who_observes() {
     assert_eq!(kept.len() as u64, unseen.records);
     let mut lines = TraceWriter::new(Vec::new(), Box::new(JsonLines::new(|_| "")));
     assert_eq!(run(&plan, 1, &mut lines), unseen);
-    let mut judges = squall_judges::report::Judges::new(&plan);
+    let mut judges = squall_judges::Judges::new(&plan);
     assert_eq!(run(&plan, 1, &mut judges), unseen);
 }
 

@@ -8,9 +8,9 @@ use squall_core::plan::{Action, Expectation, Plan};
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::*;
 use squall_core::time::{Duration, LocalTime};
-use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{RandomRun, Unjudged, allow_for_timers, preface};
+use squall_fuzzer::{RandomRun, Strategy, Unjudged, allow_for_timers, preface};
 use squall_language::adapters::{SharedSoftware, hand_in, lacked};
+use squall_runner::Failure;
 use std::num::NonZeroU32;
 
 /// Squall's Raft with a peculiarity.

@@ -6,7 +6,7 @@ use squall_core::raft::RaftSoftware;
 use squall_core::time::Duration;
 use squall_core::trace::{Body, FaultSource, Observer, Record};
 use squall_core::world::World;
-use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::draw;
 use squall_language::scenario::{read, read_profile, shipped, write};
 
 fn scenario(storms: &str) -> Result<Plan, String> {

@@ -9,11 +9,11 @@ use squall_core::raft::RaftSoftware;
 use squall_core::replica::*;
 use squall_core::rng::{Expansion, Rate};
 use squall_core::time::{Duration, LocalTime};
-use squall_fuzzer::fuzz::{Drawn, Failure, Strategy};
-use squall_fuzzer::runner::{Hunt, RandomRun, Run};
-use squall_judges::report::{Assessment, RunVerdict};
+use squall_fuzzer::{Drawn, Hunt, RandomRun, Strategy};
+use squall_judges::{Assessment, RunVerdict};
 use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::{read, write};
+use squall_runner::{Failure, Run};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Deadlock {

@@ -9,8 +9,8 @@ use squall_core::raft::RaftSoftware;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
 use squall_core::world::{View, World};
-use squall_fuzzer::fuzz::{Resolver, draw};
-use squall_judges::report::Judgement;
+use squall_fuzzer::{Resolver, draw};
+use squall_judges::Judgement;
 use std::collections::BTreeSet;
 
 const MS: u64 = 1_000_000;

@@ -8,9 +8,9 @@ use squall_core::replica::Bug;
 use squall_core::rng::Rate;
 use squall_core::time::Time;
 use squall_findings::{Shrink, Shrunk, Trial, attempt, attempts_like, fails, find};
-use squall_fuzzer::fuzz::{Failure, Signature, draw};
-use squall_fuzzer::runner::in_order;
+use squall_fuzzer::draw;
 use squall_language::scenario::{read, write};
+use squall_runner::{Failure, Signature, in_order};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 

@@ -4,8 +4,9 @@ use crate::common::{plan, report_of};
 use squall_core::plan::{Action, End, Plan, Target};
 use squall_core::time::Duration;
 use squall_findings::{Shrink, attempts_like, find};
-use squall_judges::report::{Cause, Report, RunVerdict};
+use squall_judges::{Cause, RunVerdict};
 use squall_language::scenario::write;
+use squall_report::Report;
 
 /// The smallest plan, and the reports of the original and of that plan.
 fn shrunk(original: &Plan) -> (Plan, Report, Report) {

@@ -4,8 +4,8 @@ use squall::testing::Storm;
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::*;
-use squall_fuzzer::fuzz::draw;
-use squall_judges::report::RunVerdict;
+use squall_fuzzer::draw;
+use squall_judges::RunVerdict;
 use squall_language::adapters::hand_in;
 use squall_language::scenario::{read_for, read_profile, shipped};
 

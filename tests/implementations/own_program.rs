@@ -138,7 +138,7 @@ fn printed<'a>(text: &'a str, verb: &str) -> &'a str {
 }
 
 fn this_program() -> String {
-    squall_judges::report::shell_word(&std::env::current_exe().expect("a program").to_string_lossy())
+    squall_judges::shell_word(&std::env::current_exe().expect("a program").to_string_lossy())
 }
 
 /// Runs a command in a shell, with this program built around `software`. It has to exit with `code`.

@@ -12,9 +12,9 @@ use squall_core::rng::{Expansion, Rate};
 use squall_core::time::LocalTime;
 use squall_core::trace::{Body, Record};
 use squall_core::world::World;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Report;
 use squall_language::adapters::SharedSoftware;
+use squall_report::Report;
+use squall_runner::Run;
 
 /// Squall's Raft, with a hook that changes the effects of each step.
 struct Wrapped(fn() -> Box<dyn Pass>);
@@ -412,7 +412,7 @@ fn forgotten_effects_are_named_and_explain_the_outages() {
 fn correct_raft_forgets_nothing() {
     let profile = crate::hunt::shipped("default");
     for seed in some_of(0..100) {
-        let plan = squall_fuzzer::fuzz::draw(&profile, seed);
+        let plan = squall_fuzzer::draw(&profile, seed);
         let mistakes = crate::hunt::report(&plan).mistakes;
         assert!(mistakes.iter().all(|it| it.contains("refused to start")), "seed {seed}: {mistakes:?}");
     }
@@ -437,10 +437,7 @@ fn a_refusal_after_a_write_is_not_put_down_to_the_disk() {
         r#"(format: 1, name: "test", duration: "2s", cluster: (voters: 2, first_leader: 1, logs: Each([[1], [1, 1]])))"#,
     );
     let first = report(&plan, &SOFTWARE).elections[0].why.candidacies[0].clone();
-    assert_eq!(
-        (first.node, first.replies[0].answer),
-        (NodeId(1), squall_judges::report::Answer::Refused(None))
-    );
+    assert_eq!((first.node, first.replies[0].answer), (NodeId(1), squall_judges::Answer::Refused(None)));
 }
 
 /// Squall's Raft, but it panics if it is asked for what it says it lacks.

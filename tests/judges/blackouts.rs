@@ -4,7 +4,8 @@ use crate::common::{plan, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
-use squall_judges::report::{Judgement, Report};
+use squall_judges::Judgement;
+use squall_report::Report;
 use std::ops::Range;
 
 const TIMERS: &[&str] = &[

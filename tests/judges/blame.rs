@@ -7,8 +7,9 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Hindrance, Impact, Observer, Origin, Record, Setting};
 use squall_findings::{Harm, Proof, Prover};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Awaited, Judges, Report, Source, Suspect};
+use squall_judges::Judges;
+use squall_report::{Awaited, Report, Source, Suspect};
+use squall_runner::Run;
 
 /// Three voters of which n1 leads first, with this in their cluster and these faults.
 fn scenario(cluster: &str, faults: &str, seed: u64) -> Plan {
@@ -184,7 +185,7 @@ fn records_alone_show_cuts_and_crashes() {
     let plan = scenario("", &format!(r#"{CUT}, (id: "down", at: "1s", for: "5s", do: Crash(Node(3)))"#), 0);
     let mut judges = Judges::new(&plan);
     let end = Run::new(&plan).with_seed(0).watch(&mut RecordsOnly(&mut judges)).expect("no panic");
-    let outcome = squall_judges::report::Outcome { end: end.time, ..Default::default() };
+    let outcome = squall_judges::Outcome { end: end.time, ..Default::default() };
     let report = Report::new(&plan, &judges, &outcome);
     assert_eq!(report.outages[longest(&report)].blame.fault_names(), ["cut", "down"]);
 }

@@ -5,8 +5,9 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Hindrance, Impact, Observer, Origin, Outcome, Record, Setting};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Cause, Outage, Report, Source};
+use squall_judges::Cause;
+use squall_report::{Outage, Report, Source};
+use squall_runner::Run;
 
 /// Three voters of which n1 leads first, with this in their cluster, and these faults.
 fn scenario(cluster: &str, faults: &str, seed: u64) -> Plan {

@@ -9,8 +9,8 @@ use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::{Observer, Record, Stimulus};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Judges, RunVerdict};
+use squall_judges::{Judges, RunVerdict};
+use squall_runner::Run;
 
 /// A cluster with all defences, and faults that keep each of them busy.
 const GUARDED: &str = r#"(

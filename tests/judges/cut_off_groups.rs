@@ -5,7 +5,7 @@ use crate::common::{plan, report_of, some_of};
 use crate::fuzzer::innocents::asked_seeds;
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// A run in which the group `near` asks the leader, and `far` only a follower.
 fn run(seed: u64, rate: u32, fault: &str) -> Report {

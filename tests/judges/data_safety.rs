@@ -9,7 +9,8 @@ use squall_core::plan::{Action, Core, Hits, Integrity, Plan, Settle, Target};
 use squall_core::replica::ReadBy;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Operation, Outcome, Record};
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::Report;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 

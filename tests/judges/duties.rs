@@ -5,7 +5,7 @@ use crate::hunt::{sample, shipped};
 use squall_core::plan::Implementation;
 use squall_core::replica::Refusal;
 use squall_core::trace::Body;
-use squall_judges::report::Judgement::{self, Failed, Held};
+use squall_judges::Judgement::{self, Failed, Held};
 
 fn judged(raft: &str, faults: &str, expectation: &str) -> (Judgement, String) {
     let text = format!(
@@ -30,10 +30,7 @@ fn only_an_undisturbed_transfer_has_to_succeed() {
     for other in [r#"(at: "2.001s", do: Crash(Node(2)))"#, r#"(at: "1s", for: "1ms", do: Wipe(Node(2)))"#] {
         assert_eq!(
             transfer(other, "100ms"),
-            (
-                squall_judges::report::Judgement::Waived,
-                "not tested: there was no undisturbed transfer".into()
-            )
+            (squall_judges::Judgement::Waived, "not tested: there was no undisturbed transfer".into())
         );
     }
 }
@@ -83,9 +80,8 @@ fn software_owes_no_duty_that_it_has_not_promised() {
     let mut profile = shipped("handovers");
     for (implementation, owes) in [(Implementation::Squall, true), (Implementation::OmniPaxos, false)] {
         profile.implementation = implementation;
-        let owed: String = (0..20)
-            .map(|seed| format!("{:?}", squall_fuzzer::fuzz::draw(&profile, seed).expectations))
-            .collect();
+        let owed: String =
+            (0..20).map(|seed| format!("{:?}", squall_fuzzer::draw(&profile, seed).expectations)).collect();
         for duty in ["NoFailedTransfer", "NoLeaderWithoutQuorum", "NoLaggards"] {
             assert_eq!(owed.contains(duty), owes, "{duty}");
         }

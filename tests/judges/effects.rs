@@ -6,9 +6,8 @@ use squall_core::plan::{Action, Plan};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Body, FaultSource, Record};
 use squall_core::world::World;
-use squall_fuzzer::fuzz::{Strategy, draw};
-use squall_fuzzer::runner::Hunt;
-use squall_judges::report::Effect;
+use squall_fuzzer::{Hunt, Strategy, draw};
+use squall_report::Effect;
 use std::collections::BTreeSet;
 
 /// Three voters that n1 leads, the learner n4 and the spare n5. Without `clients` there are none.

@@ -10,7 +10,8 @@ use squall_core::plan::{
 use squall_core::replica::{Bug, ReadBy};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Excuse, Judgement, Report, RunVerdict};
+use squall_judges::{Excuse, Judgement, RunVerdict};
+use squall_report::Report;
 
 fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)

@@ -7,8 +7,8 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body};
 use squall_findings::{BrokenRule, BrokenRules, broken_rules, remedy, without_cause};
-use squall_fuzzer::fuzz::draw;
-use squall_judges::report::{Answer, Cause, Election};
+use squall_fuzzer::draw;
+use squall_judges::{Answer, Cause, Election};
 use squall_language::scenario::read_profile;
 use std::collections::BTreeMap;
 

@@ -2,8 +2,9 @@
 
 use crate::common::{plan, report_of};
 use squall_core::time::Duration;
-use squall_judges::report::format::rounded_alike;
-use squall_judges::report::{GroupService, Report};
+use squall_judges::GroupService;
+use squall_judges::format::rounded_alike;
+use squall_report::Report;
 
 fn run(rest: &str, seed: u64) -> Report {
     report_of(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))

@@ -6,9 +6,10 @@ use common::path;
 use squall_core::check::Verdict;
 use squall_core::plan::Expectation;
 use squall_core::replica::Bug;
-use squall_fuzzer::runner::{JudgedRun, Run};
 use squall_gallery::{Breaks, Exhibit, Found, GALLERY};
-use squall_judges::report::{Judges, Outcome, Report};
+use squall_judges::{Judges, Outcome};
+use squall_report::Report;
+use squall_runner::{JudgedRun, Run};
 use std::fs;
 
 #[test]
@@ -76,7 +77,7 @@ fn the_median_counts_a_hunt_without_success_as_the_longest() {
             start: 0,
             seeds: seeds.unwrap_or(9),
             simulated: squall_core::time::Duration::from_millis(seeds.unwrap_or(9)),
-            by: seeds.map(|_| squall_fuzzer::fuzz::Signature::Livelock),
+            by: seeds.map(|_| squall_runner::Signature::Livelock),
         };
         let found = seeds.iter().map(found).collect();
         squall_gallery::BugResult { exhibit, shown: exhibit.show().expect("a scenario"), found }

@@ -2,7 +2,8 @@
 
 use crate::common::{plan, report};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Cause, Election, Judgement, Report, RunVerdict};
+use squall_judges::{Cause, Election, Judgement, RunVerdict};
+use squall_report::Report;
 
 fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)

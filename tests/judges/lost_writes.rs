@@ -6,8 +6,8 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Outcome, Record};
 use squall_core::view::View;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{RunVerdict, WriteAudit};
+use squall_judges::{RunVerdict, WriteAudit};
+use squall_runner::Run;
 use std::collections::{BTreeMap, BTreeSet};
 
 const PLAIN: &str = "count: 2, arrival: OpenLoop(rate: 60), mix: (put: 0.4, get: 0.3, cas: 0.3)";
@@ -165,7 +165,7 @@ fn nothing_is_lost_while_a_leader_or_a_disk_has_it() {
 fn the_audit_finds_nothing_at_any_point_of_a_sound_random_run() {
     let profile = crate::hunt::shipped("default");
     for seed in some_of(0..60) {
-        let plan = squall_fuzzer::fuzz::draw(&profile, seed);
+        let plan = squall_fuzzer::draw(&profile, seed);
         let mut report = report_of(&plan);
         if !report.waivers.is_empty() {
             continue;

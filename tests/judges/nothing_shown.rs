@@ -3,7 +3,8 @@
 use crate::common::{plan, report};
 use squall::testing::Storm;
 use squall_core::replica::{Boot, Class, Effects, Replica, Software, Unrecoverable};
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::Report;
 
 /// Runs three voters with these additional fields of the scenario.
 fn run(rest: &str) -> Report {

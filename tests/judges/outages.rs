@@ -4,7 +4,8 @@
 use crate::common::{plan, report};
 use squall_core::ids::NodeId;
 use squall_core::time::Duration;
-use squall_judges::report::{Cause, Judgement, Report};
+use squall_judges::{Cause, Judgement};
+use squall_report::Report;
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 

@@ -5,7 +5,7 @@ use squall_core::check::{Inquiry, Verdict};
 use squall_core::plan::Plan;
 use squall_core::replica::Software;
 use squall_core::trace::{Note, Observer, Record};
-use squall_judges::report::Judges;
+use squall_judges::Judges;
 
 /// The messages of the rules that a run breaks.
 fn violations(plan: &Plan, seed: u64) -> Vec<String> {

@@ -5,7 +5,7 @@ use crate::common;
 use squall_core::plan::Plan;
 use squall_core::rng::{Stream, below};
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval};
-use squall_judges::report::Metrics;
+use squall_judges::Metrics;
 
 /// Three nodes of which the leader crashes, in a network that loses some frames.
 fn crash() -> Plan {

@@ -3,7 +3,8 @@
 use crate::common::plan;
 use squall::Run;
 use squall_core::trace::FaultSource;
-use squall_judges::report::{Part, Report, RunVerdict};
+use squall_judges::{Part, RunVerdict};
+use squall_report::Report;
 
 const NEVER: &str = r#"(when: Committed(100000), for: "1s", do: Crash(Node(2)))"#;
 const CRASH: &str = r#"(at: "1s", for: "500ms", do: Crash(Node(2)))"#;

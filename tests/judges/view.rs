@@ -8,7 +8,7 @@ use squall_core::time::Time;
 use squall_core::view::{Node, View};
 use squall_core::world::World;
 use squall_findings::idle_candidate;
-use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::draw;
 
 /// The moments of a run at which all nodes are compared.
 const LOOKS: u64 = 40;

@@ -5,9 +5,9 @@ use crate::common::{path, plan, report_of, scenarios, shipped, some_of};
 use crate::hunt;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::Setting;
-use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner::in_order;
-use squall_judges::report::{Blame, Report, Source};
+use squall_fuzzer::draw;
+use squall_report::{Blame, Report, Source};
+use squall_runner::in_order;
 use std::ops::ControlFlow;
 
 const ACCUSATION: &str = "the implementation waited";

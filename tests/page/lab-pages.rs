@@ -6,7 +6,7 @@
 
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::{adapters, scenario};
 use squall_system::lab::{Request, Terminal, Trouble};
 use std::process::ExitCode;

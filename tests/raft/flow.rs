@@ -3,7 +3,7 @@
 use crate::common;
 use common::{report, shipped, some_of};
 use squall_core::plan::Plan;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 fn pair(name: &str) -> [Plan; 2] {
     ["off", "on"].map(|which| shipped(&format!("flow/{name}-{which}")))
@@ -59,7 +59,7 @@ fn a_busy_leader_is_counted_and_its_log_stays_short() {
     let [off, on] = pair("back-pressure").map(|plan| report(&plan, 1).counters);
     assert_eq!(off.requests_put_off, 0);
     assert!(on.requests_put_off > 1_000, "{}", on.requests_put_off);
-    let in_vain = |counters: &squall_judges::report::Counters| counters.requests_accepted;
+    let in_vain = |counters: &squall_judges::Counters| counters.requests_accepted;
     assert!(in_vain(&off) > in_vain(&on) + 300, "{} and {}", in_vain(&off), in_vain(&on));
 }
 

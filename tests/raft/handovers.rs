@@ -3,7 +3,8 @@
 use crate::common::{plan, report};
 use squall_core::check::Verdict;
 use squall_core::plan::Plan;
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::Report;
 
 fn reports(plan: &Plan, seeds: u64) -> impl Iterator<Item = (u64, Report)> + '_ {
     (0..seeds).map(|seed| (seed, report(plan, seed)))

@@ -6,7 +6,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::replica::{ChangeStep, NoChange, NoTransfer, Role, TransferStep};
 use squall_core::trace::{Body, Record};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// Three voters, of which n1 leads first, and the spare n4.
 fn text(system: &str, faults: &str, rest: &str) -> String {

@@ -9,8 +9,8 @@ use squall_core::plan::{Implementation, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Judgement;
+use squall_judges::Judgement;
+use squall_runner::Run;
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 

@@ -6,7 +6,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::trace::{Body, Observer, Record};
-use squall_judges::report::Judges;
+use squall_judges::Judges;
 
 /// The leaders of a run, and its verdicts.
 struct Seen {

@@ -117,7 +117,7 @@ fn other_implementations_refuse_every_quirk() {
 fn random_runs_draw_the_safe_quirks_and_pass() {
     let (profile, mut drawn) = (shipped("quirks"), BTreeSet::new());
     for seed in 0..200 {
-        let plan = squall_fuzzer::fuzz::draw(&profile, seed);
+        let plan = squall_fuzzer::draw(&profile, seed);
         if some_of(0..200).contains(&seed) {
             assert_eq!(report(&plan).reason(), None, "seed {seed}");
         }

@@ -6,7 +6,8 @@ use squall_core::check::{Check, Verdict};
 use squall_core::property::Property;
 use squall_core::replica::ReadBy;
 use squall_core::trace::Body;
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::Report;
 
 fn are_current(report: &Report) -> bool {
     let is_it = |check: &&Check| check.name == Property::Linearizability.name();

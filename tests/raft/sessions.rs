@@ -7,7 +7,8 @@ use squall_core::check::{Check, Verdict};
 use squall_core::ids::{CommandId, SessionId};
 use squall_core::property::Property;
 use squall_core::trace::{Body, Outcome as Returned, Record};
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::Report;
 use std::collections::{BTreeMap, BTreeSet};
 
 fn exactly_once(report: &Report) -> &Verdict {

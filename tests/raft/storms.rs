@@ -8,7 +8,7 @@ use squall_core::plan::{Action, Edge, End, Fault, Integrity, Plan, Sessions, Sha
 use squall_core::replica::Bug;
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// A loaded cluster with twenty faults at random; a disk is wiped now and then.
 fn storm(voters: u32, seed: u64) -> Plan {
@@ -107,7 +107,7 @@ fn eager_votes_are_safe() {
     let (profile, _) = squall_language::scenario::read_profile(&text).expect("a profile");
     let mut elections = 0;
     for seed in some_of(0..150) {
-        let mut plan = squall_fuzzer::fuzz::draw(&profile, seed);
+        let mut plan = squall_fuzzer::draw(&profile, seed);
         plan.cluster.raft.eager_votes = true;
         let report = report_of(&plan);
         assert!(

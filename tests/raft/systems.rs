@@ -6,7 +6,7 @@ use squall_core::plan::{Action, Arrival, Plan};
 use squall_core::replica::{ChangeStep, NoChange, Role};
 use squall_core::time::Duration;
 use squall_core::trace::{Body, Outcome, Record};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::scenario::write;
 
 const SYSTEMS: [&str; 6] = ["Etcd", "Pd", "Consul", "Nomad", "Vault", "Tikv"];

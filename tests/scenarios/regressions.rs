@@ -7,10 +7,10 @@ use crate::{common, hunt};
 use common::path;
 use hunt::{is_of_liveness, report};
 use squall_core::plan::Plan;
-use squall_fuzzer::fuzz::Failure;
 use squall_gallery::{Exhibit, GALLERY};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::scenario::read;
+use squall_runner::Failure;
 use std::path::PathBuf;
 
 fn file(name: &str) -> PathBuf {

@@ -11,7 +11,7 @@ use squall_core::plan::{
 use squall_core::replica::ReadBy;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{FaultSpan, RunVerdict};
+use squall_judges::{FaultSpan, RunVerdict};
 use squall_language::scenario::{read, write};
 use std::fmt::Write;
 use std::path::Path;
@@ -36,7 +36,7 @@ fn held(plan: &Plan) -> Vec<bool> {
     report(plan)
         .expectations
         .iter()
-        .map(|expected| expected.verdict == squall_judges::report::Judgement::Held)
+        .map(|expected| expected.verdict == squall_judges::Judgement::Held)
         .collect()
 }
 

@@ -97,7 +97,7 @@ fn a_scenario_of_garbage_allocates_little() {
 
 fn an_idle_cluster_in_steady_state_allocates_nothing() {
     let plan = plan(r#"(format: 1, name: "idle", duration: "60s", cluster: (voters: 5))"#);
-    let mut judges = squall_judges::report::Judges::new(&plan);
+    let mut judges = squall_judges::Judges::new(&plan);
     let mut world = World::new(&plan, &RaftSoftware, 1, &mut judges);
     world.run_until(Time::ZERO + Duration::from_secs(20));
     let region = Region::new(ALLOCATOR);

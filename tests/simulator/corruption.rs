@@ -6,9 +6,9 @@ use squall_core::check::Verdict;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Integrity, Plan};
 use squall_core::trace::{Body, FORWARDED_REPLY, Record};
-use squall_fuzzer::fuzz::Resolver;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::RunVerdict;
+use squall_fuzzer::Resolver;
+use squall_judges::RunVerdict;
+use squall_runner::Run;
 
 /// A cluster under load, with this integrity and these faults.
 fn troubled(integrity: &str, faults: &str) -> Plan {

@@ -6,7 +6,7 @@ use squall_core::ids::{Address, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Loss, Record};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::scenario::read;
 
 fn shipped(name: &str) -> Plan {

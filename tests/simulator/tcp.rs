@@ -7,7 +7,7 @@ use squall_core::raft::RaftSoftware;
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Loss, Outcome, Record};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use std::collections::BTreeMap;
 
 const LOAD: &str = r#"count: 4, arrival: OpenLoop(rate: 50), timeout: "1s""#;

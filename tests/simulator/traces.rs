@@ -9,7 +9,7 @@ use squall_traces::{ChromeTrace, Format, ShiViz, TraceWriter};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn kind_name(kind: u8) -> &'static str {
-    squall_fuzzer::runner::kind_name(kind)
+    squall_runner::kind_name(kind)
 }
 
 /// Plans with every kind of fault, on links that lose and duplicate frames.

@@ -6,7 +6,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::{ChangeStep, Refusal, Role, TransferStep};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, Record};
-use squall_fuzzer::fuzz::Resolver;
+use squall_fuzzer::Resolver;
 
 /// A fault that changes nothing.
 const MARK: &str = r#"do: Step(nodes: EventNode, ahead: "1s")"#;

@@ -6,7 +6,7 @@ use squall_core::ids::{Address, NodeId};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Loss, Outcome, Record};
-use squall_fuzzer::runner::Run;
+use squall_runner::Run;
 
 const SECOND: u64 = 1_000_000_000;
 

@@ -243,7 +243,7 @@ fn in_circles(folder: &Path, root: &str) -> Vec<String> {
 fn the_imports_of_the_judges_run_one_way() {
     let src = path("crates/judges/src");
     assert_eq!(in_circles(&src, "crate::"), [""; 0]);
-    for group in ["words", "measure", "expect", "report"] {
+    for group in ["words", "measure", "expect", "assess"] {
         assert_eq!(in_circles(&src.join(group), &format!("crate::{group}::")), [""; 0], "in {group}");
     }
 }
@@ -298,7 +298,7 @@ fn remedies_import_no_command() {
     assert_eq!(upward_imports(&path("crates/explain/src"), "crate::", &layers), [""; 0]);
 }
 
-const FUZZER: [&str; 17] = [
+const FUZZER: [&str; 13] = [
     "common_values",
     "timers",
     "demands",
@@ -307,15 +307,11 @@ const FUZZER: [&str; 17] = [
     "claims",
     "draw",
     "conditions",
-    "signature",
     "run_cost",
     "learn",
-    "study",
-    "run",
+    "cut_short",
     "duties",
     "hunt",
-    "fuzz",
-    "runner",
 ];
 
 #[test]
@@ -325,10 +321,8 @@ fn a_module_of_the_fuzzer_imports_only_those_before_it() {
 
 #[test]
 fn the_imports_of_runs_and_hunts_run_one_way() {
-    for group in ["run", "hunt"] {
-        let folder = path("crates/fuzzer/src").join(group);
-        assert_eq!(in_circles(&folder, &format!("crate::{group}::")), [""; 0], "in {group}");
-    }
+    assert_eq!(in_circles(&path("crates/runner/src"), "crate::"), [""; 0]);
+    assert_eq!(in_circles(&path("crates/fuzzer/src/hunt"), "crate::hunt::"), [""; 0]);
 }
 
 #[test]

@@ -13,10 +13,10 @@
 
 use squall_core::plan::Plan;
 use squall_core::world::Pulse;
-use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{self, Hunt, RandomRun};
-use squall_judges::report::RunVerdict;
+use squall_fuzzer::{Hunt, RandomRun, Strategy};
+use squall_judges::RunVerdict;
 use squall_language::scenario;
+use squall_runner::Failure;
 use std::process::{ExitCode, exit};
 use std::time::{Duration, Instant};
 
@@ -95,7 +95,7 @@ fn end_if_stuck(pulse: &Pulse, seconds: u64) -> ! {
 fn run(plans: impl IntoIterator<Item = Plan>) -> ExitCode {
     let mut code = ExitCode::SUCCESS;
     for plan in plans {
-        match runner::Run::new(&plan).judge_with(squall_judges::report::Judges::new(&plan)).assess().verdict {
+        match squall_runner::Run::new(&plan).judge_with(squall_judges::Judges::new(&plan)).assess().verdict {
             RunVerdict::Pass => {}
             RunVerdict::Vacuous | RunVerdict::Undecided => code = ExitCode::from(NO_VERDICT),
             _ => return ExitCode::from(FAILED),

@@ -3,8 +3,8 @@
 use super::tally::{Campaign, Empty};
 use super::times::Times;
 use squall_findings::KnownStatus;
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::{count, counted};
+use squall_judges::RunVerdict;
+use squall_judges::format::{count, counted};
 use squall_render::ci::{Broken, Cases};
 
 /// The cases of a campaign: one for each finding, one for each regression scenario, and one for

@@ -3,8 +3,8 @@
 use super::tally::Campaign;
 use serde::Serialize;
 use squall_findings::{Cause, KnownStatus, Revisited, Symptom};
-use squall_fuzzer::fuzz::{Conditions, FAULTS};
-use squall_judges::report::format::{count, counted, moment};
+use squall_fuzzer::{Conditions, FAULTS};
+use squall_judges::format::{count, counted, moment};
 use squall_render::page::{BAD, FAINT, ODD, Page};
 use std::collections::BTreeMap;
 

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use squall_core::plan::Event;
-use squall_judges::report::{self, Point};
+use squall_judges::Point;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Minimum number of runs without anything new before coverage counts as complete.
@@ -61,8 +61,11 @@ impl Covered {
     }
 
     /// All points reached, as if by one run.
-    pub fn reached(&self) -> report::Reached {
-        report::Reached { points: self.points.keys().copied().collect(), ..report::Reached::default() }
+    pub fn reached(&self) -> squall_judges::Reached {
+        squall_judges::Reached {
+            points: self.points.keys().copied().collect(),
+            ..squall_judges::Reached::default()
+        }
     }
 
     /// The points reached, and how often.

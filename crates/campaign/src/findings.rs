@@ -9,14 +9,14 @@ use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
 use squall_findings::Cause;
-use squall_fuzzer::fuzz::Failure;
-use squall_fuzzer::runner::{self, Run};
-use squall_judges::report::format::counted;
-use squall_judges::report::{Host, Report, option_for, program_for, shell_word};
+use squall_judges::format::counted;
+use squall_judges::{option_for, program_for, shell_word};
 use squall_language::{adapters, scenario};
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
 use squall_render::{json, markdown, run_page, text};
+use squall_report::{Host, Report};
+use squall_runner::{Failure, Run};
 use squall_system::files::seal::{sealed, sealed_report};
 use squall_system::files::{create_folder, unless_interrupted, write_file};
 use std::collections::BTreeMap;
@@ -288,7 +288,7 @@ fn as_saved(campaign: &Campaign, cause: &Cause) -> Saved {
 
 /// Whether a plan gives the smallest run of a cause, and fails in the same way.
 fn is_repeated(plan: &Plan, cause: &Cause) -> bool {
-    let report = runner::Run::new(plan).judge().assess();
+    let report = squall_runner::Run::new(plan).judge().assess();
     report.digest.value() == cause.runs.smallest.digest
         && Failure::of(&report)
             .is_some_and(|failure| failure.signature == cause.signature().in_present_form())

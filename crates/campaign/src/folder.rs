@@ -3,8 +3,8 @@
 use super::Campaign;
 use super::saved::Saved;
 use squall_findings::Cause;
-use squall_fuzzer::fuzz::slug_of;
 use squall_render::run_page;
+use squall_runner::slug_of;
 use squall_system::files::files_in;
 use squall_system::files::kinds::Kind;
 use squall_system::files::uses::Files;

@@ -3,9 +3,9 @@
 use super::{Campaign, Covered, Header, Plans, Shard};
 use squall_core::plan::{Implementation, Profile};
 use squall_findings::{Extent, Failures, ProfileBaseline};
-use squall_fuzzer::fuzz::Drawn;
-use squall_fuzzer::runner::{Hunt, abandoning_when};
-use squall_judges::report::{option_for, program_for, shell_word};
+use squall_fuzzer::{Drawn, Hunt};
+use squall_judges::{option_for, program_for, shell_word};
+use squall_runner::abandoning_when;
 use squall_system::build;
 use squall_system::files::was_interrupted;
 use squall_system::progress::Progress;

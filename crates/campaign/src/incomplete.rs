@@ -2,8 +2,8 @@
 
 use super::tally::Campaign;
 use squall_experiment::verdict::Total;
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::{count, counted, wrap};
+use squall_judges::RunVerdict;
+use squall_judges::format::{count, counted, wrap};
 use squall_render::batch::total_text_as;
 use squall_render::page::{Form, ODD};
 use std::ops::Range;

@@ -1,6 +1,6 @@
 //! What it means for a campaign that another version of Squall made its runs.
 
-use squall_fuzzer::fuzz::DRAW_REVISION;
+use squall_fuzzer::DRAW_REVISION;
 
 /// The releases that drew like revision 1, but did not say so. Later ones do, so these lists don't grow.
 const UNSTATED_FIRST_REVISION: [&str; 8] =

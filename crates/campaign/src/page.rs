@@ -4,7 +4,7 @@ use super::tally::Campaign;
 use maud::{Html, html};
 use squall_core::collections::SharedSort;
 use squall_findings::Cause;
-use squall_judges::report::format::{count, counted, moment, short};
+use squall_judges::format::{count, counted, moment, short};
 use squall_render::html::{Grown, blocks, code, growth, table};
 use squall_render::page::{Block, FAINT, Grid, NO_KINDS};
 use squall_render::{html, page};

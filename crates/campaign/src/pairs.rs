@@ -3,8 +3,9 @@
 use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::plan::{Action, Event, Plan};
 use squall_core::replica::{Flow, Options};
-use squall_fuzzer::fuzz::Drawn;
-use squall_judges::report::{Feature, Point};
+use squall_fuzzer::Drawn;
+use squall_judges::Point;
+use squall_report::Feature;
 use std::collections::BTreeSet;
 
 /// Whether a plan has a setting.

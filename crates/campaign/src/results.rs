@@ -16,7 +16,7 @@ use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
 use squall_core::trace::digest::content;
 use squall_failure_modes::Revision;
-use squall_fuzzer::fuzz::{DRAW_REVISION, SERIES, Strategy};
+use squall_fuzzer::{DRAW_REVISION, SERIES, Strategy};
 use squall_language::scenario::{Errors, Warning, read_profile_with};
 use squall_system::build;
 use std::collections::{BTreeMap, VecDeque};

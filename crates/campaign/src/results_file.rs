@@ -3,7 +3,7 @@
 
 use super::{Header, Sample, Seeds};
 use serde::de::IgnoredAny;
-use squall_fuzzer::runner::{FileError, error, open_text};
+use squall_runner::{FileError, error, open_text};
 use squall_system::files::files_in;
 use std::fs::{File, TryLockError};
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};

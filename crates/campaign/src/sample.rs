@@ -4,9 +4,10 @@ use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_findings::{Clue, Symptom, account, cost};
-use squall_fuzzer::fuzz::{Conditions, Drawn, Failure};
-use squall_judges::report::{Assessment, Point, RunVerdict};
+use squall_fuzzer::{Conditions, Drawn};
+use squall_judges::{Assessment, Point, RunVerdict};
 use squall_language::adapters::Unexpressed;
+use squall_runner::Failure;
 use std::collections::BTreeSet;
 
 /// The result of a random run. It is small, so that millions fit into memory or a file; everything else can

@@ -9,7 +9,7 @@ use super::times::Times;
 use crate::results_file::ResultsFile;
 use squall_core::plan::{Plan, Profile};
 use squall_core::time::Duration;
-use squall_judges::report::Interruption;
+use squall_report::Interruption;
 use squall_system::files;
 use squall_system::progress::Progress;
 use squall_system::stopwatch::{Stopwatch, timed};

@@ -6,14 +6,14 @@ use super::tally::{Campaign, Regression};
 use serde::Serialize;
 use squall_core::time::Duration;
 use squall_core::trace::{ActionKind, Digest};
-use squall_fuzzer::fuzz::Drawn;
-use squall_fuzzer::runner::Unjudged;
-use squall_judges::report::format::{at_most, count, counted, percent, short, wrap};
-use squall_judges::report::{Group, Host, Interruption, Point, RunVerdict};
+use squall_fuzzer::{Drawn, Unjudged};
+use squall_judges::format::{at_most, count, counted, percent, short, wrap};
+use squall_judges::{Group, Point, RunVerdict};
 use squall_render::json;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{BAD, FAINT, Grid, ODD, Page, listed};
 use squall_render::text::Form;
+use squall_report::{Host, Interruption};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

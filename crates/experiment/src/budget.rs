@@ -4,8 +4,8 @@
 //! longer than usual count more.
 
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::weighted_events;
-use squall_judges::report::Report;
+use squall_fuzzer::weighted_events;
+use squall_report::Report;
 use std::cell::Cell;
 use std::rc::Rc;
 

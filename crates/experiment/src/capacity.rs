@@ -11,8 +11,8 @@ use super::Trial;
 use super::trial::ServiceTimes;
 use squall_core::plan::{Arrival, Implementation, Plan};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{ComparableService, PATIENCE, Window};
+use squall_judges::{ComparableService, PATIENCE, Window};
+use squall_runner::Run;
 
 /// A rate is served if clients have service for this share of the time.
 pub(super) const SERVED: f64 = 0.95;

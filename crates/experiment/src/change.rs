@@ -21,7 +21,7 @@ use super::metric::{
 };
 use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
 use serde::Serialize;
-use squall_judges::report::PATIENCE;
+use squall_judges::PATIENCE;
 
 /// A change by less than this share of the old value is not worth a mention. For an availability, that value
 /// is what it lacks to 100 %.

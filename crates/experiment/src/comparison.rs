@@ -8,7 +8,7 @@ use super::ranking::{Setup, is_safer};
 use super::{Change, Metric, Ruling, Trial, Trials, Yardstick};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// How the runs of a new variant differ from those of an old one.
 #[derive(Clone, Debug, PartialEq, Serialize)]

@@ -1,7 +1,8 @@
 //! The figures by which the elections of runs are summed up and compared.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{ElectionReason, ElectionRecord, Report};
+use squall_judges::{ElectionReason, ElectionRecord};
+use squall_report::Report;
 
 /// The elections of one run, under their keys in reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

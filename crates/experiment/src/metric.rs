@@ -5,7 +5,7 @@ use Unit::{Count, Rate, Share, Time};
 use Wish::{Less, More, Neither};
 use serde::Serialize;
 use squall_core::time::Duration;
-use squall_judges::report::format::{count, percent, short};
+use squall_judges::format::{count, percent, short};
 
 /// A number by which runs are summarised and compared. Its name identifies it.
 #[derive(Clone, Copy, Debug, Serialize)]

@@ -1,7 +1,8 @@
 //! The time that a cluster takes to serve well again after its faults.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{ClientOutage, NOTICEABLE_WAIT, Report};
+use squall_judges::{ClientOutage, NOTICEABLE_WAIT};
+use squall_report::Report;
 
 /// The time from the last beginning or end of a fault to the end of the last outage or slow period. In a
 /// run without operations, periods without a leader take their place.
@@ -47,7 +48,7 @@ impl Recovery {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_fuzzer::runner::Run;
+    use squall_runner::Run;
 
     #[test]
     fn a_skipped_fault_does_not_shorten_the_recovery() {

@@ -4,9 +4,10 @@
 
 use super::{Budget, Trial, Trials, Yardstick};
 use squall_core::plan::{Cell, Plan};
-use squall_fuzzer::runner::{self, Run, abandoning_when, in_order, weighted_events};
-use squall_judges::report::{Assessment, Judges};
+use squall_fuzzer::weighted_events;
+use squall_judges::{Assessment, Judges};
 use squall_language::scenario::runs_in_memory;
+use squall_runner::{Run, abandoning_when, in_order};
 use squall_system::files::{go_on_unless, is_interrupt_overdue, was_interrupted};
 use squall_system::progress::Progress;
 use squall_system::stopwatch::Stopwatch;
@@ -230,7 +231,7 @@ pub fn trial_of_variant(original: &Plan, variant: &Plan, assessment: &Assessment
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.
 pub fn run_trial(cell: &Cell, seed: u64) -> anyhow::Result<Trial> {
-    let run = runner::watched_trial(cell, seed);
+    let run = squall_runner::watched_trial(cell, seed);
     let run = run.map_err(|panicked| anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))?;
     Ok(Trial::of_watched(&cell.plan, &run, None))
 }

@@ -1,7 +1,7 @@
 //! What the runs of a plan test, in words.
 
 use squall_core::plan::{Arrival, Integrity, Plan};
-use squall_judges::report::parameters;
+use squall_judges::parameters;
 use squall_language::scenario::write_test;
 
 /// Settings, each with its name and its lines.

@@ -14,11 +14,12 @@ use squall_core::plan::{Expectation, Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_failure_modes::first_scheduled_fault;
-use squall_fuzzer::study::{Measured, WatchedElection, WatchedRun};
-use squall_judges::report::{
-    Assessment, Counters, Election, FaultSpan, Judgement, Judges, Metrics, Report, RunVerdict,
-    ServiceFigures, Untested,
+use squall_judges::{
+    Assessment, Counters, Election, FaultSpan, Judgement, Judges, Metrics, RunVerdict, ServiceFigures,
+    Untested,
 };
+use squall_report::Report;
+use squall_runner::study::{Measured, WatchedElection, WatchedRun};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// One run. Times are in nanoseconds. A fact is `None` if the run, or what is known of it, lacks that fact.
@@ -182,7 +183,7 @@ impl Trial {
         let mut service = account.availability_since(start);
         service.latency_p50 = account.latency_since(start, 50);
 
-        let whole = Self::new(assessment, &service, assessment.time_lagging(plan, judges));
+        let whole = Self::new(assessment, &service, squall_report::time_lagging(&assessment, plan, judges));
         let leaderless = assessment
             .elections
             .iter()
@@ -467,7 +468,7 @@ fn start_of_counting(original: &Plan, variant: &Plan, assessment: &Assessment) -
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_fuzzer::runner::Run;
+    use squall_runner::Run;
 
     #[test]
     fn the_type_of_an_expectation_says_whether_it_depends_on_outages() {

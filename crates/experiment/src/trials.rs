@@ -7,8 +7,8 @@ use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_core::property::Property;
 use squall_core::statistics::mean;
-use squall_judges::report::format::counted;
-use squall_judges::report::{RunVerdict, Untested};
+use squall_judges::format::counted;
+use squall_judges::{RunVerdict, Untested};
 
 /// Reads a number that every run has.
 pub type Figure = fn(&Trial) -> u64;

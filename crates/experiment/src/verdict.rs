@@ -11,7 +11,7 @@ use serde::Serialize;
 use squall_core::statistics::{Interval, Z_95};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_judges::report::{RunVerdict, Untested};
+use squall_judges::{RunVerdict, Untested};
 use std::collections::BTreeMap;
 
 /// If none of n seeds fails, then with 95 % confidence at most 3 in n do. That says nothing up to this n.
@@ -258,7 +258,7 @@ pub fn main_harm(mean: impl Fn(Metric) -> Option<f64>, deadline: Duration) -> Ma
 mod tests {
     use super::*;
     use RunVerdict::{Expectation, Livelock, Panicked, Pass, Safety, Undecided, Vacuous};
-    use squall_judges::report::Part;
+    use squall_judges::Part;
 
     fn run(verdict: RunVerdict) -> RunOutcome<'static> {
         RunOutcome { verdict, ..RunOutcome::default() }

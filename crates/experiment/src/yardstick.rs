@@ -10,7 +10,8 @@
 use super::{Recovery, ServiceTimes, Trial, Trials};
 use serde::{Deserialize, Serialize};
 use squall_core::time::Duration;
-use squall_judges::report::{ComparableService, ElectionRecord, Report, ServiceByThreshold};
+use squall_judges::{ComparableService, ElectionRecord, ServiceByThreshold};
+use squall_report::Report;
 
 /// The way in which all runs of a comparison are measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -16,7 +16,7 @@ use super::table::row_impact::RowImpact;
 use super::table::standing::{Excuse, Excuses, Failures, Missed, RowStatus};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use squall_core::time::Time;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// An [`Observation`] in a results file.
 #[derive(Serialize, Deserialize)]

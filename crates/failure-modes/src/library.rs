@@ -7,10 +7,10 @@ use super::table::standing::Excuses;
 use super::table::verdict::{not_tested, verdict_of_table};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_fuzzer::runner::in_order;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::adapters::{self, SharedSoftware};
 use squall_language::scenario::{self, Errors};
+use squall_runner::in_order;
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
 
@@ -55,7 +55,7 @@ pub struct FailureMode {
     pub reason: Option<String>,
     /// The longest outage in any run.
     pub worst_outage: Duration,
-    /// The worst run. Replay it with [`Run`](squall_fuzzer::runner::Run), or save it with
+    /// The worst run. Replay it with [`Run`](squall_runner::Run), or save it with
     /// [`scenario::write`].
     pub worst_run: Plan,
     /// The worst run as a scenario, with the sites that a [`Plan`] does not have.

@@ -10,7 +10,7 @@ use squall_core::replica::{Flow, Members, ReadBy};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Hindered};
-use squall_judges::report::Assessment;
+use squall_judges::Assessment;
 use std::collections::BTreeSet;
 
 /// The condition that any fault is, and so are links that lose or repeat messages.

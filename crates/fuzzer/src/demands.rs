@@ -1,7 +1,7 @@
 //! What a finding expects, in words, and what has to be said before that.
 
 use squall_core::plan::{Expectation, Plan};
-use squall_judges::report::{Assessment, Judgement, RunVerdict};
+use squall_judges::{Assessment, Judgement, RunVerdict};
 
 /// The plan with a demand, such as "a leader has to be elected".
 pub(crate) fn with_demand(mut plan: Plan, demand: &str) -> Plan {

@@ -1,7 +1,7 @@
 //! What a run costs, as a count that is the same on every machine.
 
 use squall_core::plan::{Expectation, Implementation, Plan};
-use squall_judges::report::{Assessment, Counters};
+use squall_judges::{Assessment, Counters};
 use squall_language::adapters;
 
 /// The usual number of records for one event.
@@ -76,7 +76,7 @@ pub fn cost_of_run(plan: &Plan, counters: &Counters) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::one::Run;
+    use squall_runner::Run;
 
     #[test]
     fn large_values_cost_more_than_their_events() {

@@ -5,7 +5,7 @@ use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
-use squall_judges::report::format::{count, counted, moment, short};
+use squall_judges::format::{count, counted, moment, short};
 use squall_language::scenario::Errors;
 use squall_render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
 use squall_system::progress::Progress;

@@ -3,8 +3,8 @@
 use squall_core::plan::Profile;
 use squall_core::replica::Bug;
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::{Failure, Signature, draw};
-use squall_fuzzer::runner::Run;
+use squall_fuzzer::draw;
+use squall_runner::{Failure, Run, Signature};
 
 /// The result of a hunt.
 #[derive(Clone, Debug, PartialEq, Eq)]

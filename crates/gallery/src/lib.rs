@@ -29,9 +29,9 @@ use squall_core::plan::{Event, Expectation, Plan};
 use squall_core::property::Property;
 use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Assessment, Judgement};
+use squall_judges::{Assessment, Judgement};
 use squall_language::scenario::{Errors, read};
+use squall_runner::Run;
 
 /// The result of a bug's script.
 #[derive(Clone, Debug, PartialEq, Eq)]

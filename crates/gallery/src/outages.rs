@@ -5,9 +5,9 @@
 
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Outage;
 use squall_language::scenario::{Errors, read, shipped};
+use squall_report::Outage;
+use squall_runner::Run;
 
 /// Their folder among the shipped scenarios.
 const FOLDER: &str = "outages/";

@@ -3,7 +3,7 @@
 use super::{Situation, Told};
 use serde_json::{Value, json};
 use squall_experiment::Runner;
-use squall_judges::report::format::{count, counted, moment, percent};
+use squall_judges::format::{count, counted, moment, percent};
 use squall_language::scenario::Errors;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{BAD, FAINT, Form, GOOD, Grid, Page};

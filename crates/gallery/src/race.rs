@@ -9,8 +9,8 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Profile;
 use squall_core::replica::Bug;
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{Hunt, Hunter};
+use squall_fuzzer::{Hunt, Hunter, Strategy};
+use squall_runner::Failure;
 
 /// The cost of a hunt up to the end of its first failing run, as the median by nearest rank.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -8,7 +8,7 @@ use super::recipe::{Recipe, Stretch};
 use super::settings::{Settings, Value};
 use squall_core::plan::System;
 use squall_core::time::Duration;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use std::fmt::Display;
 
 /// The width of an item's text in the comment above the scenario.

@@ -17,7 +17,7 @@ use super::settings::{DEFAULT, Setting, Settings, last, variables};
 use super::syntax::{Fate, Form, Syntax};
 use super::{Mistake, labels, release, sections, spelling, syntax};
 use squall_core::plan::System;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A warning names at most this many lines.

@@ -16,7 +16,7 @@ use squall_core::ids::{Address, RecordId, Term, WriteId};
 use squall_core::replica::Software;
 use squall_core::time::Time;
 use squall_core::trace::{Backlog, Body, Observer, Outcome, Record};
-use squall_judges::report::Report;
+use squall_report::Report;
 use std::collections::{BTreeMap, VecDeque};
 use std::num::NonZeroU64;
 

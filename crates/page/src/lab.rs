@@ -15,7 +15,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::Rule;
 use squall_core::trace::Body;
 use squall_findings::mistake_of;
-use squall_fuzzer::runner::kind_name;
+use squall_runner::kind_name;
 
 /// What the page's code needs to know of a solution.
 #[derive(Serialize)]

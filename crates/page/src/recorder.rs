@@ -17,7 +17,7 @@ use squall_core::time::Time;
 use squall_core::trace::{
     Backlog, Body, BreakerState, Loss, MembersPart, Observer, Operation, Outcome, Record, Rejection, digest,
 };
-use squall_fuzzer::runner::kind_name;
+use squall_runner::kind_name;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 

@@ -16,8 +16,9 @@ use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_findings::Likelihood;
-use squall_fuzzer::runner::{self, Run};
-use squall_judges::report::{Judgement, Lag, Leadership, Outage, Report, RunVerdict, SlowPeriod, with_other};
+use squall_judges::{Judgement, Leadership, RunVerdict, with_other};
+use squall_report::{Lag, Outage, Report, SlowPeriod};
+use squall_runner::Run;
 use std::collections::BTreeMap;
 
 /// A run as the page takes it.
@@ -288,7 +289,7 @@ impl Sheet {
             requests: plan.requests().iter().map(|request| request.at.nanos()).collect(),
             election_timeout: (least.nanos(), most.nanos()),
             record_kinds: KINDS,
-            message_kinds: (0..=u8::MAX).map(runner::kind_name).collect(),
+            message_kinds: (0..=u8::MAX).map(squall_runner::kind_name).collect(),
             meanings: recorder.meanings.clone(),
             texts: recorder.texts(),
             contents: recorder.contents(),

@@ -1,8 +1,8 @@
 //! The figures of a whole run: what clients got, and what each fault and each defence did.
 
 use serde::Serialize;
-use squall_judges::report::Report;
-use squall_judges::report::format::{counted, percent, short};
+use squall_judges::format::{counted, percent, short};
+use squall_report::Report;
 
 /// Lines of text by their subject. The page leaves out a subject without lines.
 #[derive(Default, Serialize)]

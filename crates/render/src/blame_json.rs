@@ -4,7 +4,7 @@ use serde::Serialize;
 use squall_core::ids::{Address, ClientId, NodeId, RecordId};
 use squall_core::time::Time;
 use squall_core::trace::{Channel, Setting};
-use squall_judges::report::{Awaited, Blame, Lag, Outage, Report, Share, SlowPeriod, Source};
+use squall_report::{Awaited, Blame, Lag, Outage, Report, Share, SlowPeriod, Source};
 
 /// The keys of a period, then its blame.
 #[derive(Serialize)]

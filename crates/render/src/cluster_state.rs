@@ -7,9 +7,9 @@ use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Membership, Role};
 use squall_core::time::Time;
-use squall_fuzzer::runner::Look;
-use squall_judges::report::format::{count, counted, moment, wrap};
-use squall_judges::report::{FaultSpan, Judges, with_other};
+use squall_judges::format::{count, counted, moment, wrap};
+use squall_judges::{FaultSpan, Judges, with_other};
+use squall_runner::Look;
 
 /// The nodes, links, active faults and defences of a run at this time. `file` has the scenario.
 pub fn text(file: &str, plan: &Plan, time: Time, look: &Look, judges: &Judges, form: &Form<'_>) -> String {

@@ -7,10 +7,9 @@ use serde::Serialize;
 use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 use squall_experiment::{ElectionCounts, ElectionFigures};
-use squall_judges::report::format::{count, counted, moment, percent, short};
-use squall_judges::report::{
-    Cause, ElectionReason, ElectionRecord, Report, Succession, Summary, TwoLeaders, Window,
-};
+use squall_judges::format::{count, counted, moment, percent, short};
+use squall_judges::{Cause, ElectionReason, ElectionRecord, Succession, Summary, TwoLeaders, Window};
+use squall_report::Report;
 
 /// Maximum number of elections in a table.
 const LISTED: usize = 20;

@@ -7,8 +7,9 @@ use super::times::short_ns;
 use squall_core::collections::SortedSet;
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::format::{count, counted, percent, short, wrap};
-use squall_judges::report::{Breakers, Counters, Flooded, FrameFaults, Inbox, Lag, Report};
+use squall_judges::format::{count, counted, percent, short, wrap};
+use squall_judges::{Breakers, Counters, Flooded, FrameFaults, Inbox};
+use squall_report::{Lag, Report};
 use std::cmp::Reverse;
 use std::fmt::Display;
 

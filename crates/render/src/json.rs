@@ -13,11 +13,12 @@ use squall_core::check::{Check, Verdict};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_experiment::{Comparable, Recovery};
-use squall_judges::report::{
-    Candidacy, Cause, Counters, Effect, Election, Evidence, Excuse, Expected, FaultSpan, Group, GroupService,
-    Host, Inbox, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode, OneBreaker, Outage, Point, Reached,
-    Report, RunVerdict, StandstillSums, Summary, Utilisation,
+use squall_judges::{
+    Candidacy, Cause, Counters, Election, Evidence, Excuse, Expected, FaultSpan, Group, GroupService, Inbox,
+    Judgement, Laggard, Leadership, LostWrites, OfNode, OneBreaker, Point, Reached, RunVerdict,
+    StandstillSums, Summary, Utilisation,
 };
+use squall_report::{Effect, Host, Lag, Outage, Report};
 use std::collections::BTreeMap;
 
 /// The `verdict` of a document whose command has not done all that was asked for.

@@ -40,7 +40,7 @@ mod tests;
 pub mod text;
 pub mod times;
 
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// A verdict in words. `undone` says why the command has not done all that was asked for, if it has not.
 /// A pass would then contradict the exit code.

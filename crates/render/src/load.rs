@@ -8,8 +8,9 @@ use squall_core::statistics::percentile;
 use squall_core::time::{Duration, Time};
 use squall_experiment::batch::course::ServiceCourse;
 use squall_experiment::metric::THROUGHPUT;
-use squall_judges::report::format::wrap;
-use squall_judges::report::{Report, ServiceStep};
+use squall_judges::ServiceStep;
+use squall_judges::format::wrap;
+use squall_report::Report;
 
 /// A legend names this many kinds of faults.
 const NAMED_FAULTS: usize = 4;

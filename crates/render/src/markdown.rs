@@ -8,8 +8,9 @@ use super::{over_time, text, verdict_words};
 use crate::batch::summary::{implementation_option, replay_command, seeds_text, show_parts, statement};
 use squall_core::plan::Implementation;
 use squall_experiment::batch::Batch;
-use squall_judges::report::format::short;
-use squall_judges::report::{Report, with_other};
+use squall_judges::format::short;
+use squall_judges::with_other;
+use squall_report::Report;
 
 /// The report as Markdown, verdict first. `kind` names kinds of message.
 ///

@@ -2,7 +2,7 @@
 
 use super::page::{FAINT, Grid, Page};
 use squall_core::check::mistake::{Field, ModelState, Value};
-use squall_judges::report::format::{moment, short, wrap};
+use squall_judges::format::{moment, short, wrap};
 
 /// Maximum number of defences in a list.
 const MOST_DEFENCES: usize = 20;

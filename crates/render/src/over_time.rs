@@ -3,8 +3,9 @@
 use super::page::Grid;
 use crate::times::{longest, short_ns};
 use squall_core::time::Time;
-use squall_judges::report::format::{count, moment, percent, short};
-use squall_judges::report::{Bucket, Report, State, Stretch, Timelines};
+use squall_judges::format::{count, moment, percent, short};
+use squall_judges::{Bucket, State, Stretch, Timelines};
+use squall_report::Report;
 
 /// Maximum number of listed stretches.
 const LISTED: usize = 200;

@@ -2,7 +2,7 @@
 
 use super::over_time::spans;
 use serde::Serialize;
-use squall_judges::report::{Lane, State, Summary, Timelines};
+use squall_judges::{Lane, State, Summary, Timelines};
 use std::collections::BTreeMap;
 
 /// Roles and client operations over time.
@@ -43,7 +43,7 @@ struct Part {
 
 impl OverTime {
     pub(super) fn new(timelines: &Timelines) -> Self {
-        let part = |(from_ns, _, bucket): (u64, u64, &squall_judges::report::Bucket)| Part {
+        let part = |(from_ns, _, bucket): (u64, u64, &squall_judges::Bucket)| Part {
             from_ns,
             done: bucket.done,
             failed: bucket.failed,

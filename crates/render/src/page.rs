@@ -7,7 +7,7 @@
 
 use super::code_spans::as_code;
 use anstyle::{AnsiColor, Style};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 pub const TITLE: Style = Style::new().bold();
 pub const FAINT: Style = Style::new().dimmed();
@@ -89,7 +89,7 @@ pub const FILED: Form<'static> = Form { width: PIPED_WIDTH, colour: false, kind:
 
 /// The name of a kind of message, such as `RequestVote`.
 pub fn kind_name(kind: u8) -> String {
-    squall_fuzzer::runner::kind_name(kind).to_owned()
+    squall_runner::kind_name(kind).to_owned()
 }
 
 /// A report being written: as text for a terminal, or as blocks for the other forms.

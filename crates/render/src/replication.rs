@@ -7,8 +7,8 @@ use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_experiment::batch::periods::Periods;
 use squall_experiment::batch::replication::CatchUps;
-use squall_judges::report::format::{count, moment, short};
-use squall_judges::report::{CatchUp, Summary};
+use squall_judges::format::{count, moment, short};
+use squall_judges::{CatchUp, Summary};
 
 /// A line for the slowest catch-up of a run by entries, one for that by snapshot, and one for those that were
 /// unfinished.

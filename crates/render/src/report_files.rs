@@ -9,7 +9,7 @@ use crate::batch::document::batch_document;
 use crate::batch::summary::batch_text;
 use squall_core::plan::Implementation;
 use squall_experiment::batch::Batch;
-use squall_judges::report::{Host, Report};
+use squall_report::{Host, Report};
 use squall_system::files::kinds::Kind;
 use squall_system::files::together;
 use squall_system::files::uses::{Files, Refusal};

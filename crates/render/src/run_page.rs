@@ -3,9 +3,10 @@
 use super::text;
 use squall_core::plan::Plan;
 use squall_findings::Likelihood;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Report, with_other};
+use squall_judges::with_other;
 use squall_page::{Additions, Lesson, Recorder, Sheet};
+use squall_report::Report;
+use squall_runner::Run;
 
 /// The suffix of a page's name in a folder of reports.
 pub const FORM: &str = "page.html";

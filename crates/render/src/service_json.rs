@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{ClientOutage, Report, ServiceFigures};
+use squall_judges::{ClientOutage, ServiceFigures};
+use squall_report::Report;
 
 /// The figures of all clients or of a group.
 #[derive(Serialize)]

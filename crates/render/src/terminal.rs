@@ -2,7 +2,7 @@
 
 use super::page::{Block, Form, Grid, TITLE};
 use anstyle::Style;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use std::ops::Range;
 use tabled::builder::Builder;
 use tabled::settings::formatting::AlignmentStrategy;

@@ -2,7 +2,7 @@
 
 use super::page::{Grid, Page, labelled};
 use squall_experiment::Tested;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use std::ops::Range;
 
 /// The names of parameters that say too little by themselves. Stored reports have the short ones.

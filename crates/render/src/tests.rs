@@ -19,10 +19,10 @@ use squall_core::replica::{
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, FaultSource, Loss, Outcome as Returned, Rejection, StopReason};
-use squall_judges::report::{
-    Assessment, Election, Ending, Host, Inquiries, Judges, LastRecords, Livelock, Metrics, Outcome, Report,
-    RunVerdict, Window,
+use squall_judges::{
+    Assessment, Election, Ending, Judges, LastRecords, Livelock, Metrics, Outcome, RunVerdict, Window,
 };
+use squall_report::{Host, Inquiries, Report};
 
 fn measured(s: &RecordBuilder, voters: u32) -> Metrics {
     s.play(Metrics::new(&plan(voters)))

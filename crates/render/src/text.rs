@@ -30,10 +30,9 @@ use squall_core::property::Property;
 use squall_core::time::Time;
 use squall_core::trace::{Digest, FaultSource, Record};
 use squall_experiment::batch::idle_effects;
-use squall_judges::report::format::{count, counted, folded, moment, rounded, short, wrap};
-use squall_judges::report::{
-    BelowLimit, DATA_SAFETY, Ending, Excuse, Host, Limit, Report, RunVerdict, with_other,
-};
+use squall_judges::format::{count, counted, folded, moment, rounded, short, wrap};
+use squall_judges::{BelowLimit, DATA_SAFETY, Ending, Excuse, Limit, RunVerdict, with_other};
+use squall_report::{Host, Report};
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;

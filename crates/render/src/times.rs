@@ -2,7 +2,7 @@
 
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
-use squall_judges::report::format::short;
+use squall_judges::format::short;
 use std::cmp::Reverse;
 
 /// Nanoseconds with three digits and a unit.

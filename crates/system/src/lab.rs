@@ -2,7 +2,7 @@
 
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;

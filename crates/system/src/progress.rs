@@ -1,7 +1,7 @@
 //! Shows the progress of runs on standard error.
 
 use indicatif::{HumanCount, HumanDuration, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
-use squall_fuzzer::runner::PROGRESS_STEPS;
+use squall_runner::PROGRESS_STEPS;
 use std::io::{IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 

@@ -5,9 +5,9 @@ use anyhow::{Context, anyhow};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
-use squall_fuzzer::runner::{self, Checkpoints, Difference, Run, Window};
-use squall_judges::report::Judges;
+use squall_judges::Judges;
 use squall_language::{adapters, scenario};
+use squall_runner::{Checkpoints, Difference, Run, Window};
 use std::io::Write;
 use std::ops::Range;
 use std::process::{Command, Stdio};
@@ -30,9 +30,9 @@ impl<'plan> Again<'plan> {
     /// if any.
     pub fn compare(&self, ours: &[String]) -> anyhow::Result<Option<String>> {
         let printed = self.elsewhere(None)?;
-        let theirs = runner::parse_checkpoints(&printed)
+        let theirs = squall_runner::parse_checkpoints(&printed)
             .ok_or_else(|| anyhow!("the second process printed no checkpoints but `{}`", printed.trim()))?;
-        let Some(range) = runner::compare(ours, &theirs) else { return Ok(None) };
+        let Some(range) = squall_runner::compare(ours, &theirs) else { return Ok(None) };
 
         // Both sides repeat the run once more, for the records between the checkpoints that differ.
         let ours = self.lines(Some(range.clone()));
@@ -44,7 +44,7 @@ impl<'plan> Again<'plan> {
                 format!("records {} to {} differed, but not when run once more", range.start, range.end - 1)
             }
         };
-        Ok(Some(format!("{shown}\n{}", runner::advice_for(self.plan.cluster.implementation))))
+        Ok(Some(format!("{shown}\n{}", squall_runner::advice_for(self.plan.cluster.implementation))))
     }
 
     /// The run, the same for the first time and for each repetition.

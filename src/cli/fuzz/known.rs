@@ -4,8 +4,8 @@ use super::table::TableOptions;
 use crate::cli::{Failure, Output};
 use squall_campaign::Campaign;
 use squall_findings::ProfileBaseline;
-use squall_fuzzer::runner::read_text;
-use squall_judges::report::{RunVerdict, shell_word};
+use squall_judges::{RunVerdict, shell_word};
+use squall_runner::read_text;
 use squall_system::files::{self, write_file};
 
 impl TableOptions {

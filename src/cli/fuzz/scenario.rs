@@ -11,7 +11,7 @@ use squall_campaign::Header;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
 use squall_failure_modes::{ClusterUnderTest, Revision, not_tested, usual_runs};
-use squall_judges::report::{RunVerdict, arguments_for, note_edited};
+use squall_judges::{RunVerdict, arguments_for, note_edited};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory, with_datagrams};
 use squall_render::page::Detail;

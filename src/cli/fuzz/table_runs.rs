@@ -12,7 +12,7 @@ use squall_failure_modes::{
     ClusterUnderTest, Excuses, NumberedRun, RowId, RunRequest, SeedRun, Table, Workers, shows_weakness,
     usual_runs,
 };
-use squall_fuzzer::runner::FileError;
+use squall_runner::FileError;
 use squall_system::files;
 use squall_system::progress::Progress;
 use squall_system::stopwatch::Stopwatch;

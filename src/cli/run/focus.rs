@@ -4,8 +4,8 @@ use crate::cli::Failure;
 use squall_core::ids::{Address, ClientId, NodeId, RecordId};
 use squall_core::plan::Plan;
 use squall_core::trace::{Causes, Condition, Focus, Story};
-use squall_fuzzer::runner::{self, Run};
 use squall_language::scenario::nearest;
+use squall_runner::Run;
 use std::num::NonZeroU64;
 
 /// Parses the values of `--focus` for a run of this plan.
@@ -72,7 +72,7 @@ fn address(text: &str, plan: &Plan) -> Result<Address, String> {
 
 /// The kinds of message with this name, or all that contain it: `vote` means requests and answers.
 fn kinds(text: &str) -> Result<[u64; 4], String> {
-    let all = runner::kind_names();
+    let all = squall_runner::kind_names();
     let wanted = text.to_ascii_lowercase();
     let of = |fits: &dyn Fn(&str) -> bool| {
         let fitting = all.iter().filter(|(_, name)| fits(&name.to_ascii_lowercase()));

@@ -16,13 +16,12 @@ use crate::run::scenario_runs::Work;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_experiment::ranking::MOST_COMPARED;
-use squall_fuzzer::fuzz::slug_of;
-use squall_fuzzer::runner;
-use squall_judges::report::{Judges, program_for, shell_word};
+use squall_judges::{Judges, program_for, shell_word};
 use squall_language::scenario;
 use squall_logs::printable;
 use squall_render::report_files::{FORMS, name_of_not_run};
 use squall_render::{cluster_state, run_page};
+use squall_runner::slug_of;
 use squall_system::files::kinds::Kind;
 use squall_system::files::uses::refuse_unwritable;
 use squall_system::files::{create_folder, trace};
@@ -250,7 +249,7 @@ impl Arguments {
 /// Prints the state of every node at this time.
 fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, Failure> {
     let mut judges = Judges::new(plan).following_defences(plan);
-    match runner::look(plan, time, &mut judges) {
+    match squall_runner::look(plan, time, &mut judges) {
         Ok(look) => {
             output.print(cluster_state::text(file, plan, time, &look, &judges, &output.form()))?;
             Ok(if look.violated { Status::Unsafe } else { Status::Held })

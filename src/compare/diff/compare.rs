@@ -5,7 +5,7 @@ use super::scenario::OfScenario;
 use super::study::OfStudy;
 use serde::Serialize;
 use squall_core::collections::SortedSet;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// What changed between two reports.
 #[derive(Clone, Debug, Default, Serialize)]

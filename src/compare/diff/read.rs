@@ -5,7 +5,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::{Implementation, Plan};
 use squall_experiment::{Comparable, ElectionFigures, Recovery, ServiceTimes, Traffic, Trial};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_render::json::INCOMPLETE;
 use std::collections::BTreeMap;
 use std::rc::Rc;

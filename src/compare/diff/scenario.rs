@@ -13,8 +13,8 @@ use squall_experiment::metric::{
 use squall_experiment::{
     Change, FEWEST, Metric, Pairs, Ruling, Tested, Trial, Trials, Values, Wish, Yardstick, tested,
 };
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::counted;
+use squall_judges::RunVerdict;
+use squall_judges::format::counted;
 use std::collections::BTreeMap;
 
 /// Number of seeds that are listed.
@@ -209,7 +209,7 @@ fn implementation(old: &StoredRun, new: &StoredRun) -> Option<Parameter> {
 
 /// The parameters that a summary lacks.
 fn parameters_of(plan: &Plan) -> BTreeMap<String, String> {
-    squall_judges::report::parameters::of(plan).into_iter().map(|(name, text)| (name.into(), text)).collect()
+    squall_judges::parameters::of(plan).into_iter().map(|(name, text)| (name.into(), text)).collect()
 }
 
 /// The parameters that changed; none if a report has no parameters.

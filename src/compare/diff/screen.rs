@@ -9,7 +9,7 @@ use super::text::{
 use super::values::ruling_word;
 use anstyle::Style;
 use squall_experiment::{Change, Ruling};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_render::page::{BAD, FAINT, Form, Grid, ODD, Page};
 
 impl Difference {

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 use squall_core::rng::{Stream, below};
 use squall_experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, RECOVERY};
 use squall_experiment::{FEWEST, Metric, Recovery, Ruling, Trial, Values};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
+use squall_runner::Run;
 
 const MS: u64 = 1_000_000;
 

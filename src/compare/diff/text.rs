@@ -8,7 +8,7 @@ use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_experiment::metric::FAILED_CALLS;
 use squall_experiment::{Change, FEWEST, Ruling, Yardstick};
-use squall_judges::report::format::{count, counted, percent, wrap};
+use squall_judges::format::{count, counted, percent, wrap};
 use squall_render::code_spans::as_code;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};

@@ -5,7 +5,7 @@ use squall_core::statistics::{Interval, mean};
 use squall_experiment::batch::seed_as_text;
 use squall_experiment::metric::{CLIENT_AVAILABILITY, LEADER_AVAILABILITY, LEADERLESS, LONGEST_LEADERLESS};
 use squall_experiment::{Change, Metric, Pairs, Ruling, Tested, Trials, Values};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_render::batch::Lacking;
 use std::collections::BTreeMap;
 

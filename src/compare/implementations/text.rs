@@ -11,10 +11,11 @@ use squall_experiment::metric::{
     THROUGHPUT, UNFINISHED_FAILOVERS,
 };
 use squall_experiment::{FEWEST, Metric, Ruling};
-use squall_judges::report::format::count;
-use squall_judges::report::{Interruption, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_judges::format::count;
 use squall_render::code_spans::as_code;
 use squall_render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
+use squall_report::Interruption;
 
 /// The title of all forms.
 const NAME: &str = "Implementations side by side";

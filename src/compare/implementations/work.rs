@@ -4,11 +4,11 @@ use super::comparison::{AgainstFirst, Cell, Comparison, OfRuns, OfScenario};
 use squall_core::plan::{Implementation, Plan};
 use squall_experiment::ranking::{Combination, Setup, Sweep, rank_pair};
 use squall_experiment::{Runner, Trial, Trials, Yardstick, tested};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{arguments_for, program_for, shell_word};
+use squall_judges::{arguments_for, program_for, shell_word};
 use squall_language::adapters;
 use squall_render::batch::sweep::opening;
 use squall_render::batch::{Lacking, lacking};
+use squall_runner::Run;
 use squall_system::progress::Progress;
 use std::ops::Range;
 

@@ -5,12 +5,13 @@ use super::results::{CellResult, Figures, PERCENTILES, Results};
 use super::summary::{opening, summary};
 use serde::Serialize;
 use squall_core::statistics::Missing;
-use squall_judges::report::format::{count, counted, percent};
-use squall_judges::report::{Host, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_judges::format::{count, counted, percent};
 use squall_render::json_document::JsonDocument;
 use squall_render::markdown::{blocks, literal, prose, table_with};
 use squall_render::page::capitalised;
 use squall_render::times::short_mean;
+use squall_report::Host;
 
 /// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single
 /// trials, for each cell and quantity; null where a trial did not show it.

@@ -6,7 +6,7 @@ use super::results::{CellResult, Results};
 use super::summary::opening;
 use super::text::{notes, size, table};
 use maud::{Html, html};
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 use squall_render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
 use squall_render::times::short_ns;
 

@@ -5,7 +5,7 @@ use squall_core::plan::Measure;
 use squall_core::time::Duration;
 use squall_experiment::Trial;
 use squall_experiment::metric::{self, Metric, Unit};
-use squall_fuzzer::study::WatchedElection;
+use squall_runner::study::WatchedElection;
 
 /// What kind of number a quantity is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

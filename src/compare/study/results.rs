@@ -17,7 +17,7 @@ use squall_core::statistics::{
 };
 use squall_experiment::ranking::{Checked, Setup};
 use squall_experiment::{Tested, tested};
-use squall_judges::report::{RunVerdict, parameters};
+use squall_judges::{RunVerdict, parameters};
 use std::collections::BTreeMap;
 
 /// The percentiles in reports, in tenths of a percent.

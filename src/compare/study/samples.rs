@@ -4,7 +4,7 @@ use super::quantity::quantities;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::{Cell, Study};
 use squall_experiment::Trial;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_system::build;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_128;

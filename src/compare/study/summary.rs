@@ -8,8 +8,8 @@ use squall_experiment::metric::{
     self, FAILED_RUNS, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, UNSAFE_RUNS, Unit, WHOLE,
 };
 use squall_experiment::ranking::{Checked, Combination, Sweep};
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::count;
+use squall_judges::RunVerdict;
+use squall_judges::format::count;
 use squall_render::batch::sweep::SweepReport;
 use squall_render::page::{Block, NO_KINDS, Page, blocks};
 

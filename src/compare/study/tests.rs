@@ -264,7 +264,7 @@ fn all_forms_show_the_same() {
     let results = Results::new(&study, cells.iter().map(|(cell, samples)| (*cell, samples)));
     assert!(!results.are_complete());
     let document: serde_json::Value =
-        serde_json::from_str(&json(&results, Some(&squall_judges::report::Host { wall_ns: 7 })).to_string())
+        serde_json::from_str(&json(&results, Some(&squall_report::Host { wall_ns: 7 })).to_string())
             .expect("JSON");
     let total = &document["study"]["cells"][1]["figures"][0];
     assert_eq!(
@@ -300,7 +300,7 @@ fn a_trial_agrees_with_the_report_of_its_run() {
     let study = study("timeout-range");
     let cell = study.cells.iter().find(|cell| cell.values == ["5 ms", "80 ms"]).expect("a cell");
     for seed in 0..20 {
-        let report = squall_fuzzer::runner::Run::new(&cell.plan).with_seed(seed).judge().report();
+        let report = squall_runner::Run::new(&cell.plan).with_seed(seed).judge().report();
         let span = report.elections.get(1).expect("the span after the crash");
         let [detect, elect, announce] =
             [span.detect, span.elect, span.announce].map(|it| it.expect("it ended").nanos());

@@ -3,7 +3,7 @@
 use super::fix::{Extent, Planning, RemedyPlan};
 use serde::Serialize;
 use squall_failure_modes::{Row, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// One weakness.
 #[derive(Serialize)]

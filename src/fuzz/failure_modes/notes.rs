@@ -5,7 +5,7 @@ use super::text::time;
 use squall_core::plan::{Expectation, Storm};
 use squall_experiment::FEWEST;
 use squall_failure_modes::{Family, Figure, Row, RowId, RowStatus, ServiceGrade, StaleReads};
-use squall_judges::report::format::{at_most, count, counted};
+use squall_judges::format::{at_most, count, counted};
 use std::collections::BTreeSet;
 
 /// A sequential caller that keeps more than this share of its rate is not worth a mention.

@@ -18,7 +18,7 @@ use squall_failure_modes::{
     RowStatus, Table, not_tested, verdict_of_table,
 };
 use squall_import::spelling;
-use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
+use squall_judges::{RunVerdict, option_for, program_for, shell_word};
 use squall_render::ci::Cases;
 use squall_system::files::kinds::Kind;
 use squall_system::files::seal::{sealed, sealed_plan};

@@ -8,7 +8,7 @@ use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_failure_modes::{ClusterUnderTest, Demand, Revision, Row, RowId};
 use squall_findings::{BASELINE_MARK, ProfileBaseline};
-use squall_judges::report::PATIENCE;
+use squall_judges::PATIENCE;
 use squall_language::{adapters, scenario};
 use std::collections::BTreeSet;
 

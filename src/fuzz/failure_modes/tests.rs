@@ -2,7 +2,7 @@
 
 use super::examples::{ExampleRow, goal, id, row, under_test};
 use squall_failure_modes::{ClusterUnderTest, Demand, Excuses, RowId, verdict_of_table};
-use squall_judges::report::RunVerdict::{self, Expectation, Pass, Safety, Vacuous};
+use squall_judges::RunVerdict::{self, Expectation, Pass, Safety, Vacuous};
 
 fn verdict(under_test: &ClusterUnderTest, rows: &[ExampleRow], excuses: &Excuses) -> RunVerdict {
     // Most tests describe only the rows that matter to them.

@@ -11,8 +11,8 @@ use super::page::Content;
 use anstyle::Style;
 use squall_experiment::metric::LONGEST_OUTAGE;
 use squall_failure_modes::{Row, RowId, RowStatus, ServiceGrade};
-use squall_judges::report::format::{count, counted, percent};
-use squall_judges::report::{RunVerdict, shell_word, with_other};
+use squall_judges::format::{count, counted, percent};
+use squall_judges::{RunVerdict, shell_word, with_other};
 use squall_render::batch::total_text_as;
 use squall_render::page::{
     BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks, capitalised,

@@ -13,7 +13,7 @@ use squall_experiment::ranking::{Combination, Setup, Sweep};
 use squall_experiment::verdict::Total;
 use squall_experiment::{Metric, Ruling};
 use squall_failure_modes::{Figure, Row, RowId};
-use squall_judges::report::{RunVerdict, shell_word};
+use squall_judges::{RunVerdict, shell_word};
 use squall_language::scenario::Assignment;
 use squall_render::batch::sweep::sentences;
 use squall_render::batch::total_text_as;

@@ -7,7 +7,7 @@
 use super::summary::{comment, heading};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_language::scenario::{self, shipped};
 use squall_render::page::{FAINT, Form, Grid, Page};
 use std::collections::BTreeSet;

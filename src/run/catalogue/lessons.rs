@@ -2,10 +2,10 @@
 
 use anyhow::anyhow;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, shipped};
 use squall_page::{Lesson, Recorder};
 use squall_render::run_page::sheet;
+use squall_runner::Run;
 
 /// A scenario that comes with Squall, how much of it is shown, and what it teaches.
 const LESSONS: [(&str, Duration, Lesson); 10] = [

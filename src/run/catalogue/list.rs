@@ -7,7 +7,7 @@ use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Cluster;
 use squall_core::time::Duration;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use squall_language::scenario;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;

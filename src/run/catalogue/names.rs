@@ -3,10 +3,10 @@
 //! A file of the user always wins over a shipped file of the same name.
 
 use super::{built_in, topics};
-use squall_fuzzer::runner::is_standard_input;
 use squall_language::scenario::nearest;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
+use squall_runner::is_standard_input;
 use std::path::{Path, PathBuf};
 
 /// Every language.

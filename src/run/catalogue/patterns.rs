@@ -5,7 +5,7 @@
 use super::built_in;
 use super::names::{ANY, called};
 use squall_core::collections::SharedSort;
-use squall_judges::report::shell_word;
+use squall_judges::shell_word;
 use std::path::{Path, PathBuf};
 
 /// The files that these names stand for: patterns are replaced by the wanted files that match, in order.

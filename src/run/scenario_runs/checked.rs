@@ -2,10 +2,9 @@
 
 use super::work::Scenario;
 use squall_core::check::Verdict;
-use squall_fuzzer::runner::{self, Checkpoints, JudgedRun, Run};
-use squall_judges::report::{
-    Assessment, ComparableService, Coverage, Effect, Inquiries, Judges, Reached, Report, Timeline,
-};
+use squall_judges::{Assessment, ComparableService, Coverage, Judges, Reached, Timeline};
+use squall_report::{Effect, Inquiries, Report};
+use squall_runner::{Checkpoints, JudgedRun, Run};
 use squall_system::second_process::Again;
 
 /// A run with the observers whose results go into its report.
@@ -72,8 +71,8 @@ impl<'plan> CheckedRun<'plan> {
         // The check in this process needs the verdict: it repeats all runs that fail, but few that pass.
         let mut assessed = run.assess();
         if !uses_second_process {
-            let is_chosen = runner::is_repeated(number, plan.seed);
-            assessed = runner::repeat(assessed, (is_chosen, again.fail_fast), &|| again.run());
+            let is_chosen = squall_runner::is_repeated(number, plan.seed);
+            assessed = squall_runner::repeat(assessed, (is_chosen, again.fail_fast), &|| again.run());
         }
         if is_alone {
             assessed.judge_alone();
@@ -83,7 +82,8 @@ impl<'plan> CheckedRun<'plan> {
         let is_shown = is_always_shown || assessed.failed();
         let inquiries = Inquiries {
             capacity: if is_shown { Some(&capacity) } else { None },
-            coverage: coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan))),
+            coverage: coverage
+                .map(|seen| Reached::new(seen.into_reached(), squall_runner::out_of_reach(plan))),
             timeline: timeline.map(|timeline| timeline.all(run.outcome.end)),
             idle_bug: idle_bug(again, &assessed),
             ..Inquiries::default()

@@ -3,12 +3,11 @@
 use squall_core::plan::Plan;
 use squall_experiment::ranking::MOST_COMPARED;
 use squall_experiment::{ServedLoad, agreeing_with, capacity};
-use squall_fuzzer::fuzz::slug_of;
-use squall_fuzzer::runner::is_standard_input;
-use squall_judges::report::ComparableService;
+use squall_judges::ComparableService;
 use squall_language::scenario::Assignment;
 use squall_render::batch::NotRun;
 use squall_render::ci::Invalid;
+use squall_runner::{is_standard_input, slug_of};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::PathBuf;

@@ -9,8 +9,8 @@ use serde_json::Value;
 use squall_core::plan::{Cell, Measure, Plan};
 use squall_core::rng::{Stream, below};
 use squall_core::time::Time;
-use squall_fuzzer::runner::watched_trial;
-use squall_fuzzer::study::{Measured, WatchedElection};
+use squall_runner::study::{Measured, WatchedElection};
+use squall_runner::watched_trial;
 use std::collections::BTreeMap;
 
 /// `{}` stands for the length of a fault.

@@ -51,7 +51,7 @@ fn software_with_a_slower_heartbeat_than_its_scenario_says_fails_over_at_its_cra
     plan.cluster.raft.heartbeat = squall_core::time::Duration::from_millis(50);
 
     for seed in 0..10 {
-        let mut metrics = squall_judges::report::Metrics::new(&plan);
+        let mut metrics = squall_judges::Metrics::new(&plan);
         let end = crate::common::run(&actual, seed, &mut metrics).time;
         let record = metrics.election_record(&plan, end);
         assert_eq!(

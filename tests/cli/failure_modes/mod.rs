@@ -346,7 +346,7 @@ fn the_library_finds_what_the_command_finds_and_its_runs_replay() {
     let fuzzer = |seeds| squall::Fuzzer::new(&text).expect("valid").with_seeds(seeds).with_jobs(3);
     let found = fuzzer(3..40).run();
 
-    assert_eq!(found.verdict, squall_judges::report::RunVerdict::Expectation);
+    assert_eq!(found.verdict, squall_judges::RunVerdict::Expectation);
     assert_eq!(found.failure_modes.len(), items(&table["failure_modes"]).len());
     for (mode, row) in found.failure_modes.iter().zip(items(&table["failure_modes"])) {
         assert_eq!(
@@ -355,5 +355,5 @@ fn the_library_finds_what_the_command_finds_and_its_runs_replay() {
         );
         assert_eq!(squall::Run::new(&mode.worst_run).judge().report().reason(), mode.reason);
     }
-    assert_eq!(fuzzer(0..0).run().verdict, squall_judges::report::RunVerdict::Vacuous);
+    assert_eq!(fuzzer(0..0).run().verdict, squall_judges::RunVerdict::Vacuous);
 }

@@ -3,7 +3,7 @@
 use super::{Cluster, GOAL, exits, named, squall, stdout};
 use squall::Run;
 use squall_failure_modes::SeedRun;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 #[test]
 fn a_member_that_never_gets_its_snapshot_fails_and_so_does_the_saved_run() {

@@ -105,5 +105,5 @@ fn faults_that_only_a_script_has_waive_nothing_in_the_table() {
 fn a_group_that_accepts_stale_reads_hides_none_of_the_others() {
     let cluster = Cluster::new("voters: 3, bug: LocalRead, raft: (read: Index)", "")
         .edited("count: 4", r#"count: 4, groups: [(name: "cache", local_reads: true)]"#);
-    assert_eq!(cluster.row("leader-suspended", 4).verdict(), squall_judges::report::RunVerdict::Safety);
+    assert_eq!(cluster.row("leader-suspended", 4).verdict(), squall_judges::RunVerdict::Safety);
 }

@@ -5,7 +5,7 @@ use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
 use serde_json::json;
 use squall_core::plan::Plan;
 use squall_failure_modes::SeedRun;
-use squall_judges::report::{Judgement, RunVerdict};
+use squall_judges::{Judgement, RunVerdict};
 use std::fs;
 
 /// A cluster whose first run takes far longer than any test.

@@ -1,7 +1,7 @@
 //! Nothing in the user's file is dropped silently. Clients that no Raft could serve do not fail a row.
 
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, exits, named};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use std::collections::BTreeSet;
 
 const DEAF: &str = "--only=leader-deaf";

@@ -7,8 +7,8 @@ use crate::common::{generated, path};
 use crate::hunt::{planted, shipped};
 use squall_core::plan::Profile;
 use squall_core::replica::Bug;
-use squall_fuzzer::fuzz::Signature;
 use squall_gallery::{Exhibit, GALLERY, hunt};
+use squall_runner::Signature;
 use std::fmt::Write;
 use std::fs;
 

@@ -4,8 +4,8 @@ use crate::common::report_of;
 use crate::hunt::shipped;
 use squall_core::plan::{Backoff, Cpu, Integrity, Plan, WhenFull};
 use squall_core::trace::Act;
-use squall_fuzzer::fuzz::draw;
-use squall_judges::report::Effect;
+use squall_fuzzer::draw;
+use squall_report::Effect;
 use std::collections::BTreeMap;
 
 /// The settings that change how a defence works, beside those that reports list as defences of their own.

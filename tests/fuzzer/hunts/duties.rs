@@ -4,10 +4,10 @@ use super::negligent::{CALM_BEGINNING, Negligent};
 use crate::common::some_of;
 use crate::hunt::{hunt_over, profile, shipped};
 use squall_core::plan::{Plan, Profile};
-use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::{Hunt, RandomRun, Run};
-use squall_judges::report::{Assessment, Livelock, Point, RunVerdict};
+use squall_fuzzer::{Hunt, RandomRun, Strategy};
+use squall_judges::{Assessment, Livelock, Point, RunVerdict};
 use squall_language::scenario::write;
+use squall_runner::{Failure, Run};
 use std::collections::BTreeSet;
 
 fn hunt(profile: &Profile, software: &'static Negligent) -> Hunt<'static> {

@@ -2,7 +2,7 @@
 
 use super::reads_back;
 use squall_core::rng::{Stream, below};
-use squall_fuzzer::fuzz::draw;
+use squall_fuzzer::draw;
 use squall_language::scenario::read_profile;
 
 /// Writes profiles of extremes.

@@ -3,7 +3,7 @@
 use super::SHIPPED;
 use crate::common::path;
 use crate::hunt::{report, shipped};
-use squall_fuzzer::fuzz::{Drawn, draw};
+use squall_fuzzer::{Drawn, draw};
 use std::fmt::Write;
 use std::fs;
 

@@ -9,8 +9,7 @@ use squall_core::plan::{Action, Plan, Target};
 use squall_core::replica::Bug;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Body;
-use squall_fuzzer::fuzz::{SERIES, Strategy};
-use squall_fuzzer::runner::{Hunt, RandomRun};
+use squall_fuzzer::{Hunt, RandomRun, SERIES, Strategy};
 use squall_gallery::race;
 use squall_language::scenario::shipped::profiles;
 

@@ -18,10 +18,10 @@ use squall_core::plan::{Action, Expectation, Implementation, Integrity, Plan, Pr
 use squall_core::replica::Bug;
 use squall_core::rng::{Stream, below};
 use squall_core::trace::ActionKind;
-use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner::in_order;
-use squall_judges::report::RunVerdict;
+use squall_fuzzer::draw;
+use squall_judges::RunVerdict;
 use squall_language::scenario::{read, read_profile, write};
+use squall_runner::in_order;
 use std::ops::{ControlFlow, Range};
 
 /// All that come with Squall.

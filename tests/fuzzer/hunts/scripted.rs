@@ -3,9 +3,9 @@
 use super::marked_like;
 use crate::common::run;
 use crate::hunt::shipped;
-use squall_fuzzer::fuzz::{Drawn, Resolver, draw};
-use squall_fuzzer::runner::in_order;
+use squall_fuzzer::{Drawn, Resolver, draw};
 use squall_language::scenario::{read, write};
+use squall_runner::in_order;
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 

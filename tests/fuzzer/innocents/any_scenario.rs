@@ -3,7 +3,7 @@
 use super::asked_seeds;
 use super::drafts::{Drawn, aims, draw};
 use crate::common::{plan, report_of, some_of};
-use squall_judges::report::{Livelock, RunVerdict};
+use squall_judges::{Livelock, RunVerdict};
 use std::path::PathBuf;
 
 #[test]

@@ -5,9 +5,9 @@ use super::lawful::{IGNORES_UNKNOWN_CANDIDATES, VARIANTS};
 use crate::common::{report_of, some_of};
 use crate::hunt::{hunt_over, shipped};
 use squall_core::plan::Implementation;
-use squall_fuzzer::fuzz::{Failure, Strategy};
-use squall_fuzzer::runner::RandomRun;
+use squall_fuzzer::{RandomRun, Strategy};
 use squall_language::scenario::write;
+use squall_runner::Failure;
 
 #[test]
 fn no_hunt_accuses_a_lawful_variant() {

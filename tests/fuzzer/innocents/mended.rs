@@ -2,7 +2,7 @@
 
 use crate::common::plan;
 use crate::hunt::report;
-use squall_judges::report::{Judgement, RunVerdict};
+use squall_judges::{Judgement, RunVerdict};
 use squall_language::scenario::read;
 
 /// A scenario in which n1 leads until it crashes, and whose expectation fails.

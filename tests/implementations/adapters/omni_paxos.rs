@@ -5,8 +5,9 @@ use squall_core::check::Verdict;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Body, Record};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::{Judgement, RunVerdict};
+use squall_report::Report;
+use squall_runner::Run;
 use std::path::Path;
 
 /// A scenario that is shipped, for Omni-Paxos.

@@ -4,10 +4,10 @@ use crate::common::{report_of, some_of};
 use squall_core::check::Verdict;
 use squall_core::plan::{Cell, Implementation, Measure, Plan, Property};
 use squall_core::rng::Rate;
-use squall_fuzzer::fuzz::draw;
-use squall_fuzzer::runner;
-use squall_judges::report::{Report, RunVerdict};
+use squall_fuzzer::draw;
+use squall_judges::RunVerdict;
 use squall_language::scenario::{read, read_for, read_profile};
+use squall_report::Report;
 use std::fs;
 
 /// Shipped scenarios that it has to pass like Squall's Raft: each kind of fault and of request.
@@ -101,7 +101,7 @@ fn a_panic_is_a_verdict() {
     assert_eq!(report.reason(), Some(format!("{} at 242ms", violation.message)));
     // A study gives no verdict; it only counts.
     let cell = Cell { values: Vec::new(), plan, measure: Measure::FirstLeader };
-    let panicked = |cell: &Cell| runner::watched_trial(cell, 1).expect("no bug of ours").panicked;
+    let panicked = |cell: &Cell| squall_runner::watched_trial(cell, 1).expect("no bug of ours").panicked;
     assert!(panicked(&cell) && !panicked(&Cell { plan: shipped("cold-start"), ..cell }));
 }
 

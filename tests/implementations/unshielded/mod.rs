@@ -9,7 +9,7 @@ use squall_core::raft::RaftSoftware;
 use squall_core::replica::Software;
 use squall_core::trace::{Body, Record};
 use squall_core::world::World;
-use squall_fuzzer::fuzz::{Strategy, draw};
+use squall_fuzzer::{Strategy, draw};
 use squall_language::adapters::SharedSoftware;
 use std::ops::Range;
 

@@ -4,7 +4,8 @@ use crate::common::{path, plan, report_of, shipped, some_of};
 use Judgement::{Failed, Held, Waived};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_judges::report::{Judgement, Report};
+use squall_judges::Judgement;
+use squall_report::Report;
 
 fn case(name: &str, seed: u64) -> Report {
     let text = std::fs::read_to_string(path(&format!("tests/judges/service/{name}.ron"))).expect("a case");

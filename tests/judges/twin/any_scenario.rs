@@ -8,8 +8,9 @@ use crate::fuzzer::innocents::drafts::{aims, draw};
 use squall_core::plan::{Expectation, Moment, Operations, Plan, Span};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Judgement, Report};
+use squall_judges::Judgement;
+use squall_report::Report;
+use squall_runner::Run;
 use std::ops::Range;
 
 #[test]

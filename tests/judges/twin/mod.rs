@@ -23,8 +23,9 @@ use squall_core::plan::{Arrival, Event, Expectation, Goodput, Moment, Plan, Prop
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
-use squall_fuzzer::fuzz::draw;
-use squall_judges::report::{Judgement, Judges, Outcome, Report};
+use squall_fuzzer::draw;
+use squall_judges::{Judgement, Judges, Outcome};
+use squall_report::Report;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::sync::Mutex;
@@ -331,7 +332,7 @@ impl Differences {
 }
 
 /// A span as the report tells it.
-fn told(election: &squall_judges::report::Election) -> Vacancy {
+fn told(election: &squall_judges::Election) -> Vacancy {
     Vacancy {
         from: election.from,
         vacant: election.vacant,

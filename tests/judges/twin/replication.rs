@@ -11,8 +11,8 @@ use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Report;
+use squall_report::Report;
+use squall_runner::Run;
 
 /// When a member was back, the member, when it had caught up, its missed entries, and whether by snapshot.
 type CatchUp = (Time, NodeId, Option<Time>, u64, bool);
@@ -27,7 +27,7 @@ fn catching_up_and_two_leaders_follow_from_the_trace() {
     let [mut by_entries, mut by_snapshot, mut overlaps] = [0; 3];
 
     for seed in asked_seeds().unwrap_or_else(|| some_of(0..200)) {
-        let plan = squall_fuzzer::fuzz::draw(&profiles[seed as usize % profiles.len()], seed);
+        let plan = squall_fuzzer::draw(&profiles[seed as usize % profiles.len()], seed);
         let mut records = Vec::new();
         let run = Run::new(&plan).observed_by(&mut records).judge();
         let report = Report::new(&plan, &run.judges, &run.outcome);

@@ -6,7 +6,7 @@ use squall_core::plan::Settle;
 use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, MembersPart, Record, StopReason};
-use squall_judges::report::Judgement;
+use squall_judges::Judgement;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {

@@ -12,7 +12,7 @@ use squall_core::rpc::store::encode_operation;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Operation, Record};
 use squall_core::world::World;
-use squall_judges::report::Judges;
+use squall_judges::Judges;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

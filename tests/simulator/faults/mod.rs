@@ -13,8 +13,8 @@ use squall_core::replica::Role;
 use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, FaultSource, Loss, Record};
-use squall_fuzzer::fuzz::Resolver;
-use squall_judges::report::Judges;
+use squall_fuzzer::Resolver;
+use squall_judges::Judges;
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 

@@ -8,8 +8,9 @@ use squall_core::plan::Plan;
 use squall_core::raft::RaftSoftware;
 use squall_core::trace::{Body, MembersPart, Outcome};
 use squall_core::world::World;
-use squall_fuzzer::fuzz::Resolver;
-use squall_judges::report::{Judgement, Report};
+use squall_fuzzer::Resolver;
+use squall_judges::Judgement;
+use squall_report::Report;
 use std::collections::BTreeMap;
 
 /// Ten seconds of three voters under load, of which n1 leads first. The plan has to read back from its own
@@ -291,7 +292,7 @@ fn votes_that_wait_behind_a_blocking_flush_wait_for_the_disk() {
         (at: "2s", for: "100ms", do: Crash(Leader))"#;
     let report = shows("disk: (blocking: true)", slow, "");
     let longest = report.elections.iter().max_by_key(|election| election.vacant).expect("an election");
-    assert_eq!(longest.why.cause, squall_judges::report::Cause::DiskStalled, "{:?}", longest.why.shares);
+    assert_eq!(longest.why.cause, squall_judges::Cause::DiskStalled, "{:?}", longest.why.shares);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::read_back;
 use crate::common::{path, report_of};
 use squall_core::plan::Plan;
-use squall_judges::report::Judgement;
+use squall_judges::Judgement;
 use std::collections::BTreeMap;
 use std::fs;
 

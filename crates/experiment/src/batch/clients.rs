@@ -3,7 +3,7 @@
 use super::Figures;
 use super::shares::{Share, Shares, greatest};
 use serde::Serialize;
-use squall_judges::report::GroupService;
+use squall_judges::GroupService;
 
 /// The acknowledged writes that runs lost.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -2,7 +2,8 @@
 
 use squall_core::collections::SortedSet;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Bucket, FaultSpan, Report, ServiceOverTime, ServiceStep};
+use squall_judges::{Bucket, FaultSpan, ServiceOverTime, ServiceStep};
+use squall_report::Report;
 
 /// A batch keeps the courses of this many runs. More would not show in a picture.
 pub(crate) const MOST_RUNS: usize = 200;

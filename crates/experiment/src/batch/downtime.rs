@@ -2,7 +2,8 @@
 
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
-use squall_judges::report::{ClientOutage, Outage, Report};
+use squall_judges::ClientOutage;
+use squall_report::{Outage, Report};
 use std::cmp::Reverse;
 
 /// The time of an outage without a leader, or its time with one.

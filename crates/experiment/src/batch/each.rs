@@ -4,7 +4,7 @@ use super::Figures;
 use crate::{Comparable, ElectionFigures, Recovery, Traffic};
 use serde::Serialize;
 use squall_core::trace::Digest;
-use squall_judges::report::{RunVerdict, ServiceFigures};
+use squall_judges::{RunVerdict, ServiceFigures};
 
 /// The figures of a run in the JSON summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

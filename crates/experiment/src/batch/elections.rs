@@ -3,7 +3,7 @@
 use super::periods::Periods;
 use crate::ElectionCounts;
 use squall_core::time::Duration;
-use squall_judges::report::{ElectionRecord, Succession, Summary};
+use squall_judges::{ElectionRecord, Succession, Summary};
 
 /// The records of all runs together.
 #[derive(Clone, Debug, Default)]

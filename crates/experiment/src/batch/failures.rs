@@ -2,7 +2,8 @@
 
 use super::Figures;
 use squall_core::check::Verdict;
-use squall_judges::report::{DATA_SAFETY, Judgement, Report, RunVerdict};
+use squall_judges::{DATA_SAFETY, Judgement, RunVerdict};
+use squall_report::Report;
 use std::cmp::Reverse;
 
 /// The ways in which runs failed, the most serious first.

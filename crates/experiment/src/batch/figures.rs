@@ -10,10 +10,11 @@ use squall_core::check::Verdict;
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_judges::report::{
-    CatchUp, Cause, Effect, ElectionRecord, GroupService, LostWrites, Report, RunVerdict, ServiceFigures,
-    StandstillSums, TwoLeaders, Untested, Window,
+use squall_judges::{
+    CatchUp, Cause, ElectionRecord, GroupService, LostWrites, RunVerdict, ServiceFigures, StandstillSums,
+    TwoLeaders, Untested, Window,
 };
+use squall_report::{Effect, Report};
 
 /// The figures of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,6 +1,7 @@
 //! The faults and defences that had no effect in any run of a scenario.
 
-use squall_judges::report::{Effect, Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::{Effect, Report};
 
 /// What was idle in every run; none before the first run.
 #[derive(Clone, Debug, Default)]

@@ -37,8 +37,9 @@ use series::{SUMMARISED, Series};
 use shares::{MetDespiteOutage, Standstills, Waived, greatest};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
-use squall_judges::report::{Cause, Effect, Interruption, PATIENCE, Report};
+use squall_judges::{Cause, PATIENCE};
 use squall_language::scenario;
+use squall_report::{Effect, Interruption, Report};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

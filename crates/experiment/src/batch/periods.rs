@@ -4,7 +4,7 @@ use super::shares::greatest;
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing};
 use squall_core::time::Duration;
-use squall_judges::report::Summary;
+use squall_judges::Summary;
 use std::collections::BTreeMap;
 
 /// The percentiles that are shown, in tenths of a percent.

@@ -1,7 +1,7 @@
 //! How long members took to catch up in many runs.
 
 use super::periods::Periods;
-use squall_judges::report::CatchUp;
+use squall_judges::CatchUp;
 
 /// The catch-ups of all runs, by how they ended.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Sums over runs, with the seeds of extreme runs.
 
 use serde::Serialize;
-use squall_judges::report::{ServiceFigures, StandstillSums};
+use squall_judges::{ServiceFigures, StandstillSums};
 use std::collections::BTreeMap;
 
 /// A share as two integers.

@@ -19,7 +19,7 @@ use crate::metric::{
     UNSAFE_RUNS, Unit, WHOLE, WORST_GROUP,
 };
 use crate::{Change, Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Wish};
-use squall_judges::report::NOTICEABLE_WAIT;
+use squall_judges::NOTICEABLE_WAIT;
 
 /// What decides: the goal, service, leadership, latency, and the cold start.
 const CRITERIA: [&[Metric]; 5] = [

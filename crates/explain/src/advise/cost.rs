@@ -3,7 +3,7 @@
 use super::SEARCH_SEEDS;
 use squall_core::plan::Plan;
 use squall_experiment::run_variant;
-use squall_judges::report::Judges;
+use squall_judges::Judges;
 use std::ops::Range;
 
 /// The events for one piece of advice: some seconds of one processor. A search that would take more with all

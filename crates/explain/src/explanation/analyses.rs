@@ -12,9 +12,9 @@ use super::{document, likelihood};
 use squall_core::plan::{Implementation, Plan};
 use squall_experiment::Budget;
 use squall_findings::Likelihood;
-use squall_judges::report::Report;
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{FAINT, Form, Page};
+use squall_report::Report;
 use squall_system::progress::Progress;
 
 /// The events for the elections that only JSON repeats. They come on top if none are left, so that JSON and
@@ -153,7 +153,7 @@ mod tests {
     use crate::remedy::Rollout;
     use squall_core::time::Duration;
     use squall_experiment::Runner;
-    use squall_fuzzer::runner::Run;
+    use squall_runner::Run;
 
     fn plan(raft: &str, faults: &str) -> Plan {
         let text = format!(

@@ -11,8 +11,9 @@ use super::words;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;
 use squall_experiment::Budget;
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
 use squall_render::page::{Form, NO_KINDS, Page};
+use squall_report::Report;
 use std::cmp::Reverse;
 
 /// The lines that failures and stories may take, at 80 columns. The rest of two screens is for what would

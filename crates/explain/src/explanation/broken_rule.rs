@@ -10,7 +10,7 @@ use squall_core::ids::RecordId;
 use squall_core::replica::Content;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, Record};
 use squall_findings::{BrokenRule, BrokenRules, Decisive, IdleCandidate};
-use squall_judges::report::format::{counted, moment, short, wrap};
+use squall_judges::format::{counted, moment, short, wrap};
 use squall_render::page::{BAD, FAINT, ODD, Page, kind_name};
 use std::collections::BTreeMap;
 

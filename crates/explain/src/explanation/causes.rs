@@ -6,11 +6,11 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Cause;
-use squall_judges::report::format::{count, counted, short};
+use squall_judges::Cause;
+use squall_judges::format::{count, counted, short};
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{FAINT, Form, Grid, Page};
+use squall_runner::Run;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

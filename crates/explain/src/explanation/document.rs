@@ -13,11 +13,12 @@ use super::story_text::corrected_why;
 use serde_json::{Value, json};
 use squall_core::time::Duration;
 use squall_findings::{Likelihood, Proof};
-use squall_judges::report::{Order, OrderState, Report, Task};
+use squall_judges::{Order, OrderState, Task};
 use squall_render::blame_json;
 use squall_render::json::client_groups;
 use squall_render::json_document::JsonDocument;
 use squall_render::service_json::Service;
+use squall_report::Report;
 
 /// The whole document. `all` has the outages without a leader that were repeated without their obstacle.
 pub(super) fn document(

@@ -7,7 +7,7 @@ use super::answer::Question;
 use crate::scene::{Inspection, harness};
 use squall_core::plan::Plan;
 use squall_findings::{BrokenRules, Decisive, IdleCandidate};
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// The records behind the failures of a run.
 pub(super) struct Evidence {

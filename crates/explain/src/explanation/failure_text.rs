@@ -12,12 +12,11 @@ use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::format::{count, counted, moment, short};
-use squall_judges::report::{
-    Expected, FaultSpan, Judgement, Order, OrderState, Report, RunVerdict, Task, with_other,
-};
+use squall_judges::format::{count, counted, moment, short};
+use squall_judges::{Expected, FaultSpan, Judgement, Order, OrderState, RunVerdict, Task, with_other};
 use squall_render::page::{BAD, FAINT, ODD, Page};
 use squall_render::text::cold_start;
+use squall_report::Report;
 
 /// Maximum number of membership changes and handovers that are explained, and of faults that are listed as
 /// active.

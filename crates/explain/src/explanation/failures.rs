@@ -7,8 +7,9 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Change;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{Expected, GroupService, Judgement, Order, OrderState, Report, Task};
+use squall_judges::{Expected, GroupService, Judgement, Order, OrderState, Task};
 use squall_render::text::unserved_group;
+use squall_report::Report;
 use std::cmp::Reverse;
 
 /// Something that failed.
@@ -196,7 +197,7 @@ mod tests {
     use super::*;
     use squall_core::plan::{Moment, Operations, Span};
     use squall_core::rng::{Rate, Stream, below};
-    use squall_fuzzer::runner::Run;
+    use squall_runner::Run;
 
     /// Three crashes of the leader, and strict expectations about one drawn period.
     fn drawn(seed: u64) -> (Plan, Time, Time) {

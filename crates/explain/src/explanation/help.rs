@@ -16,10 +16,10 @@ use serde_json::{Value, json};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_experiment::{Budget, Comparison, Runner, Trial, Trials, Yardstick};
-use squall_judges::report::Report;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_language::scenario;
 use squall_render::page::{FAINT, ODD, Page, listed};
+use squall_report::Report;
 use squall_system::files::was_interrupted;
 use std::collections::BTreeMap;
 

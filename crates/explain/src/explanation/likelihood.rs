@@ -7,9 +7,10 @@ use squall_core::time::Time;
 use squall_core::trace::Record;
 use squall_experiment::Budget;
 use squall_findings::{Jump, Likelihood};
-use squall_judges::report::format::{counted, moment};
-use squall_judges::report::{Ending, Report};
+use squall_judges::Ending;
+use squall_judges::format::{counted, moment};
 use squall_render::page::{FAINT, ODD, Page, kind_name};
+use squall_report::Report;
 use squall_system::progress::Progress;
 
 /// Maximum number of jumps that are named, and of events for each.

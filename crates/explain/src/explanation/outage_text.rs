@@ -8,10 +8,11 @@ use super::words::{fault_line, is_active};
 use anstyle::Style;
 use squall_core::time::Duration;
 use squall_findings::Tried;
-use squall_judges::report::format::{count, moment, short};
-use squall_judges::report::{Answer as Reply, Blame, Candidacy, Cause, Election, FaultSpan, Report};
+use squall_judges::format::{count, moment, short};
+use squall_judges::{Answer as Reply, Candidacy, Cause, Election, FaultSpan};
 use squall_render::page::{FAINT, GOOD, Page};
 use squall_render::text::blamed_faults;
+use squall_report::{Blame, Report};
 
 /// Maximum number of faults that are listed as blamed, and as also active.
 const FAULTS: usize = 6;

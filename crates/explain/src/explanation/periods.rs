@@ -3,7 +3,8 @@
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Blame, Election, Report, Suspect};
+use squall_judges::Election;
+use squall_report::{Blame, Report, Suspect};
 
 /// The kinds of periods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -8,8 +8,8 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_experiment::{Budget, capacity, offered_rate};
 use squall_findings::{Harm, Proof, Proven, Prover, Tried};
-use squall_fuzzer::runner::{self, Run};
-use squall_judges::report::{Report, Suspect};
+use squall_report::{Report, Suspect};
+use squall_runner::Run;
 use squall_system::progress::Progress;
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
@@ -138,7 +138,7 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], budget: &
     let _progress = Progress::of_wait("repeating the run without each blamed fault");
 
     // Half of the budget is kept for remedies. Only the cause of a long outage matters more than they do.
-    let weight = (budget.run / runner::cost_of_run(plan, &report.counters)).max(1);
+    let weight = (budget.run / squall_fuzzer::cost_of_run(plan, &report.counters)).max(1);
     let share = Share { budget: &budget.keeping_one_in(2), simulated: report.simulated, weight };
     let whole = Share { budget, ..share };
 

@@ -3,7 +3,7 @@
 use crate::scene::{NodeEvent, Scene, Stuck};
 use anstyle::Style;
 use squall_core::ids::NodeSet;
-use squall_judges::report::format::{count, moment, wrap};
+use squall_judges::format::{count, moment, wrap};
 use squall_render::page::{BAD, FAINT, ODD, Page};
 
 /// Maximum number of running nodes of a stuck cluster that are described.

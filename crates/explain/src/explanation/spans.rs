@@ -4,8 +4,9 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_findings::Tried;
-use squall_judges::report::{Election, Report};
+use squall_judges::Election;
 use squall_render::times::longest;
+use squall_report::Report;
 use std::cmp::Reverse;
 
 /// How many spans of a run are repeated unless one is chosen: the longest.

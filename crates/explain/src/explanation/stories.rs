@@ -10,7 +10,8 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::{FaultSource, Setting};
 use squall_findings::Harm;
-use squall_judges::report::{Cause, Source, Suspect};
+use squall_judges::Cause;
+use squall_report::{Source, Suspect};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An episode is proved as a whole if at most one part in this many lies between its periods.

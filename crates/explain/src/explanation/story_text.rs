@@ -13,12 +13,12 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Setting;
 use squall_findings::{Proof, Proven, Relief};
-use squall_judges::report::format::{count, counted, moment, percent, short};
-use squall_judges::report::{Lag, Report, Source};
+use squall_judges::format::{count, counted, moment, percent, short};
 use squall_render::figures::lag_extent;
 use squall_render::page::{FAINT, GOOD, ODD, Page};
 use squall_render::text::failed_operations;
 use squall_render::times::longest;
+use squall_report::{Lag, Report, Source};
 
 /// How many of the outages that found no room are named.
 const NAMED: usize = 3;

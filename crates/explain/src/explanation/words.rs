@@ -4,8 +4,9 @@ use super::periods::{Kind, Period};
 use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::format::{counted, moment, short};
-use squall_judges::report::{FaultSpan, Report, Suspect};
+use squall_judges::FaultSpan;
+use squall_judges::format::{counted, moment, short};
+use squall_report::{Report, Suspect};
 
 /// Maximum number of phases that are listed by their numbers.
 const NUMBERS: usize = 4;

@@ -10,7 +10,7 @@ use squall_core::plan::MeasuredFlushes;
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
 use squall_experiment::Runner;
-use squall_judges::report::format::{count, counted, short};
+use squall_judges::format::{count, counted, short};
 use squall_logs::Metrics;
 use squall_render::page::{FAINT, Grid, Page};
 use std::ops::Range;

@@ -11,11 +11,12 @@ use squall_core::statistics::Interval;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use squall_experiment::Runner;
-use squall_fuzzer::runner::Run;
-use squall_judges::report::format::{count, counted};
-use squall_judges::report::{Judges, Report, Summary};
+use squall_judges::format::{count, counted};
+use squall_judges::{Judges, Summary};
 use squall_render::page::{FAINT, GOOD, ODD, Page};
 use squall_render::times::short_ns;
+use squall_report::Report;
+use squall_runner::Run;
 use squall_system::progress::Progress;
 use std::ops::Range;
 

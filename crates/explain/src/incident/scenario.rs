@@ -7,7 +7,7 @@ use super::{measured, rounded};
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_core::trace::ActionKind;
-use squall_judges::report::format::{counted, wrap};
+use squall_judges::format::{counted, wrap};
 use squall_logs::{Cluster, Evidence, Metrics, Origin};
 use std::ops::RangeInclusive;
 

@@ -8,7 +8,7 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_experiment::{NewFailure, SIDE_EFFECT_ERROR, Trials};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_render::times::short_ns;
 use std::cmp::Reverse;
 

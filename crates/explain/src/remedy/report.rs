@@ -6,7 +6,7 @@ use super::timers::stalls::TOLERATED;
 use anstyle::Style;
 use squall_experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_LATENCY, WORST_GROUP};
 use squall_experiment::{Change, Comparison, Metric, Ruling};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_render::page::{GOOD, ODD, Page};
 
 impl Assessment {

@@ -11,7 +11,7 @@ use squall_core::trace::{
     ActionKind, Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, Observer, Operation, Record, digest,
 };
 use squall_core::view::View;
-use squall_fuzzer::runner::{self, Run};
+use squall_runner::Run;
 
 /// The last record that is looked at.
 #[derive(Clone, Copy)]
@@ -216,7 +216,7 @@ impl<'p> Cluster<'p> {
         let message = Message { time: self.now, kind, hash, term, content };
 
         let is_sent = matches!(body, Body::Sent { .. });
-        if is_sent && self.has_harness && runner::kind_name(kind).starts_with(harness::TRANSPORT) {
+        if is_sent && self.has_harness && squall_runner::kind_name(kind).starts_with(harness::TRANSPORT) {
             return;
         }
         let node = &mut self.nodes[id.slot()];

@@ -8,8 +8,8 @@ use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::{Change, ChangeStep, Content, Role, TransferStep};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Operation;
-use squall_judges::report::format::{moment, short};
-use squall_judges::report::{Order, OrderState};
+use squall_judges::format::{moment, short};
+use squall_judges::{Order, OrderState};
 
 /// A change of members that did not lead to the members that were expected.
 pub(super) fn change(cluster: &Cluster<'_>, order: &Order, change: Change) -> Option<Suspicion> {

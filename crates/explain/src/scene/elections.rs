@@ -7,7 +7,7 @@ use super::{Suspicion, before, portrait, stalls};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::{Content, Role};
 use squall_core::time::Time;
-use squall_judges::report::format::{moment, short};
+use squall_judges::format::{moment, short};
 use std::cmp::Reverse;
 
 const TOPICS: &[Topic] = &[Topic::Elections, Topic::Exchanges];

@@ -10,8 +10,8 @@ use squall_core::check::Verdict;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::Body;
-use squall_judges::report::Report;
 use squall_language::adapters;
+use squall_report::Report;
 
 /// The harness's own kinds of messages have names that begin like this. `go/lab/package.go` declares them.
 pub(super) const TRANSPORT: &str = "TCP";

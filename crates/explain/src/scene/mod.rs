@@ -37,7 +37,8 @@ use squall_core::plan::{Event, Expectation, NodeState, Plan};
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
 use squall_findings::{BrokenRule, BrokenRules, Decisive};
-use squall_judges::report::{Judgement, Order, OrderState, Report, Task};
+use squall_judges::{Judgement, Order, OrderState, Task};
+use squall_report::Report;
 use steps::{Selection, Topic};
 
 /// Maximum number of nodes in a scene.

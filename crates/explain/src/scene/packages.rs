@@ -11,7 +11,7 @@ use super::{Suspicion, portrait};
 use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::{Function, Role};
-use squall_judges::report::format::{count, moment};
+use squall_judges::format::{count, moment};
 
 const REQUESTS: &[Function] =
     &[Function::RequestVote, Function::PreVote, Function::AppendEntries, Function::Heartbeat];

@@ -9,8 +9,8 @@ use super::steps::Topic;
 use super::{Suspicion, before, elections, packages};
 use squall_core::ids::{Index, NodeSet, Term};
 use squall_core::replica::{Content, Function, Refusal, TransferStep};
-use squall_fuzzer::runner::kind_name;
-use squall_judges::report::format::{count, counted, moment};
+use squall_judges::format::{count, counted, moment};
+use squall_runner::kind_name;
 
 /// The topics of the steps between a leader and a follower.
 const LINK: &[Topic] = &[Topic::Replication, Topic::Exchanges];

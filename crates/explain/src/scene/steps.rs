@@ -12,7 +12,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::{Content, Members, Role, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, MembersPart, Observer, Record, digest};
-use squall_fuzzer::runner::{Run, kind_name};
+use squall_runner::{Run, kind_name};
 use std::cmp::Reverse;
 use std::mem::{Discriminant, discriminant};
 

@@ -10,9 +10,9 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::{Content, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Body;
-use squall_fuzzer::runner;
-use squall_judges::report::format::{count, moment};
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::format::{count, moment};
+use squall_judges::{Judgement, RunVerdict};
+use squall_report::Report;
 use std::cmp::Reverse;
 
 /// Messages count from this many of the longest election timeouts before the end of the run.
@@ -138,7 +138,11 @@ impl Node {
         let mut repeats = Vec::new();
         for ((kind, content), receivers, total) in groups.into_iter().take(MOST_REPEATS) {
             let last = content.map_or(String::new(), |content| format!(" (the last: {content})"));
-            repeats.push(format!("{} to {receivers}, {} times{last}", runner::kind_name(kind), count(total)));
+            repeats.push(format!(
+                "{} to {receivers}, {} times{last}",
+                squall_runner::kind_name(kind),
+                count(total)
+            ));
         }
         repeats
     }

@@ -6,7 +6,7 @@
 use squall_core::collections::SortedMap;
 use squall_core::ids::NodeId;
 use squall_core::time::Duration;
-use squall_judges::report::format::{counted, short};
+use squall_judges::format::{counted, short};
 use std::cell::RefCell;
 
 thread_local! {

@@ -8,7 +8,7 @@ use super::automation::time_to_readmit;
 use super::standing_faults::standing_actions;
 use squall_core::plan::{Action, Plan};
 use squall_core::time::Duration;
-use squall_judges::report::SnapshotTransfer;
+use squall_judges::SnapshotTransfer;
 
 /// A run has time for this many transfers. The first may be cut off, and the entries that were written
 /// meanwhile have to follow the second.

@@ -10,7 +10,7 @@ use serde::Serialize;
 use squall_core::plan::{Event, Expectation, GroupName, Mix, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::Expected;
+use squall_judges::Expected;
 use std::iter::repeat;
 use std::ops::Range;
 

@@ -8,7 +8,7 @@ use crate::modes::sizes::{POWER_CUT, REPETITIONS, length_of_overload};
 use squall_core::plan::{Action, End, Fault, Start};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
-use squall_judges::report::format::count;
+use squall_judges::format::count;
 
 impl ClusterUnderTest {
     /// The size and the greatest length of a row's fault in words; none without a fault.

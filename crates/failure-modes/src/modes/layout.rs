@@ -6,7 +6,7 @@
 use serde::Serialize;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{self, Plan};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// The members of a cluster, and the losses that they tolerate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

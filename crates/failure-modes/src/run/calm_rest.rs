@@ -8,7 +8,7 @@ use crate::draw::drawn_run::DrawnRun;
 use squall_core::plan::{Expectation, GroupName, Span};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Account, Expected, Judgement, Judges, ServiceFigures, Window};
+use squall_judges::{Account, Expected, Judgement, Judges, ServiceFigures, Window};
 use std::iter::zip;
 
 /// Luck changes a count by at most this many times its square root.

@@ -4,7 +4,7 @@
 //! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
 
 use super::calm_rest::CalmRest;
-use squall_fuzzer::runner::Run;
+use squall_runner::Run;
 
 use crate::cluster::capacity::is_near_capacity;
 use crate::cluster::demand::Demand;
@@ -12,8 +12,8 @@ use crate::cluster::schedule::Schedule;
 use crate::draw::drawn_run::DrawnRun;
 use squall_core::ids::{Index, NodeId, Term};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::JudgedRun;
-use squall_judges::report::{Assessment, Expected, Judgement, Judges};
+use squall_judges::{Assessment, Expected, Judgement, Judges};
+use squall_runner::JudgedRun;
 use std::iter::{successors, zip};
 
 /// The cluster at a checkpoint.

@@ -9,7 +9,7 @@ use crate::modes::sizes::SLOW_WRITE;
 use serde::{Deserialize, Serialize};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{Account, Assessment, ServiceFigures, Window};
+use squall_judges::{Account, Assessment, ServiceFigures, Window};
 use std::cmp::max_by_key;
 
 /// The share that stands for all: shares are in parts per billion.

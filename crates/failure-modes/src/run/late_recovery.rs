@@ -3,7 +3,7 @@
 use super::early_end::judge_drawn;
 use crate::draw::cluster_under_test::ClusterUnderTest;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use std::iter::zip;
 
 /// A run that has not recovered in time gets this much more.

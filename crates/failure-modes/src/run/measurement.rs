@@ -8,7 +8,7 @@ use super::observation::Observation;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_judges::report::{NOTICEABLE_WAIT, Window};
+use squall_judges::{NOTICEABLE_WAIT, Window};
 use std::iter::zip;
 
 /// A row keeps the figures of this many runs, by which tables are compared.

@@ -8,7 +8,7 @@ use crate::cluster::demand::Demand;
 use crate::draw::drawn_run::DrawnRun;
 use crate::modes::row_id::RowId;
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{Assessment, Judgement, RunVerdict};
+use squall_judges::{Assessment, Judgement, RunVerdict};
 
 /// What one seed showed.
 #[derive(Clone, Debug)]

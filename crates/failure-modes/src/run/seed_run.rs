@@ -1,8 +1,7 @@
 //! Makes the run of a seed.
 
 use super::all_clients::RunFigures;
-use squall_fuzzer::runner;
-use squall_fuzzer::runner::Run;
+use squall_runner::Run;
 
 use super::impact::Finished;
 use super::observation::{Observation, RunResult};
@@ -16,9 +15,9 @@ use squall_core::plan::Plan;
 use squall_core::replica::NoChange;
 use squall_core::time::Time;
 use squall_core::trace::FaultSource;
-use squall_judges::report::{Assessment, CatchUp, RunVerdict};
+use squall_judges::{Assessment, CatchUp, RunVerdict};
 
-use squall_fuzzer::runner::weighted_events;
+use squall_fuzzer::weighted_events;
 
 /// The run of one seed.
 pub struct SeedRun {
@@ -63,9 +62,9 @@ impl SeedRun {
 fn observe(under_test: &ClusterUnderTest, drawn: &DrawnRun) -> (Assessment, Observation) {
     let (mut assessment, run) = drawn.run_until_decided(drawn.earliest_end());
     let end = Time::ZERO + assessment.simulated;
-    if runner::is_repeated(drawn.plan.seed, drawn.plan.seed) {
+    if squall_runner::is_repeated(drawn.plan.seed, drawn.plan.seed) {
         let until = run.until;
-        assessment = runner::repeat(assessment, (true, false), &|| Run::new(&drawn.plan).until(until));
+        assessment = squall_runner::repeat(assessment, (true, false), &|| Run::new(&drawn.plan).until(until));
     }
 
     let metrics = run.judges.metrics();

@@ -6,8 +6,8 @@
 use crate::draw::drawn_run::DrawnRun;
 use squall_core::plan::{Arrival, Clients, Mix, Plan};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::Judges;
+use squall_judges::Judges;
+use squall_runner::Run;
 
 /// The caller waits at least this long for an answer, as `etcdctl` does by default.
 const TIMEOUT: Duration = Duration::from_secs(5);

@@ -1,7 +1,7 @@
 //! Whether the reads of a run could miss an acknowledged write, and whether one did.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{Assessment, Waived};
+use squall_judges::{Assessment, Waived};
 
 /// The settings don't promise that reads are current.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -9,7 +9,7 @@ use super::standing::Excuses;
 use crate::draw::cluster_under_test::ClusterUnderTest;
 use crate::run::all_clients::Recovery;
 use crate::run::late_recovery::recovers_late;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 impl Table {
     /// Marks the runs that recover with more time. No verdict changes. It ends early once it `is_stopped`.

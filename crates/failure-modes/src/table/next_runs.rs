@@ -174,7 +174,7 @@ mod tests {
     use crate::run::all_clients::{Recovery, RunFigures};
     use crate::run::impact::{Impact, Service};
     use crate::run::observation::RunResult;
-    use squall_judges::report::RunVerdict;
+    use squall_judges::RunVerdict;
 
     const GOAL: &str = r#"clients: (count: 2), expect: [Downtime(at_most: "1s")]"#;
 

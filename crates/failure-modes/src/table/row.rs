@@ -15,7 +15,7 @@ use crate::run::stale_reads::StaleReads;
 use squall_core::plan::{Action, Plan};
 use squall_core::statistics::{Interval, Z_95};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use std::cmp::Reverse;
 
 /// The runs with one failure mode.

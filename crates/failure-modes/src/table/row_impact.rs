@@ -9,7 +9,7 @@ use crate::run::measurement::KEPT_OUTAGES;
 use crate::run::observation::Observation;
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::{mean, median, percentile};
-use squall_judges::report::NOTICEABLE_WAIT;
+use squall_judges::NOTICEABLE_WAIT;
 
 /// Service is not normal if its availability is this much below that of any run without a fault.
 pub(crate) const NOTABLE_LOSS_PPB: u64 = WHOLE / 20;

@@ -8,8 +8,8 @@ use crate::draw::cluster_under_test::ClusterUnderTest;
 use crate::run::late_recovery::FOLLOW_UP;
 use squall_core::plan::{Action, Integrity};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::format::{count, moment};
-use squall_judges::report::{ALLOW_DATA_LOSS, RunVerdict};
+use squall_judges::format::{count, moment};
+use squall_judges::{ALLOW_DATA_LOSS, RunVerdict};
 
 impl Row {
     /// How many of its runs failed.

@@ -9,7 +9,7 @@ use crate::draw::cluster_under_test::ClusterUnderTest;
 use crate::modes::row_id::RowId;
 use crate::run::observation::Observation;
 use serde::{Deserialize, Serialize};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// What a row means for the verdict of its table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,7 +9,7 @@ use crate::draw::drawn_run::STAGES;
 use crate::run::impact::{Impact, Margin, WHOLE};
 use crate::run::measurement::{Figure, values_by_figure};
 use crate::run::observation::Observation;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// This many seeds of a test run with both loads, one for each stage.
 pub(crate) const PAIRED_RUNS: usize = STAGES.len();

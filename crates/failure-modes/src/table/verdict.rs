@@ -5,7 +5,7 @@ use super::standing::{Excuses, RowStatus};
 use crate::cluster::demand::Demand;
 use crate::draw::cluster_under_test::{ClusterUnderTest, NotTested, Test};
 use crate::modes::row_id::RowId;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// The verdict of all rows together. A pass needs a run of each failure mode, at least one that met a fault
 /// and had a verdict, and some part of the user's goal that could be tested.

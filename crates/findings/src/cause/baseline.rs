@@ -12,8 +12,8 @@ use super::symptom::Symptom;
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::Interval;
 use squall_core::trace::digest::content;
-use squall_fuzzer::fuzz::{Conditions, DRAW_REVISION};
-use squall_judges::report::format::{count, counted};
+use squall_fuzzer::{Conditions, DRAW_REVISION};
+use squall_judges::format::{count, counted};
 use std::cmp::Reverse;
 
 /// The `generator` of a baseline, also of that of a scenario.
@@ -260,7 +260,7 @@ impl Revisited<'_> {
     pub fn as_new(&self) -> Option<Cause> {
         let runs = self.runs.filter(|_| self.standing == KnownStatus::Surged)?.clone();
         let Known { symptoms, needs, .. } = self.known.clone();
-        let has = needs.joined_with(&Conditions::from_iter([squall_fuzzer::fuzz::FAULTS]));
+        let has = needs.joined_with(&Conditions::from_iter([squall_fuzzer::FAULTS]));
         Some(Cause { symptoms, needs, has, runs })
     }
 }

@@ -3,8 +3,9 @@
 use super::symptom::Symptom;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
-use squall_fuzzer::fuzz::{Conditions, Failure};
-use squall_judges::report::Assessment;
+use squall_fuzzer::Conditions;
+use squall_judges::Assessment;
+use squall_runner::Failure;
 use std::cmp::Reverse;
 
 /// What is known about a failure.

@@ -8,9 +8,9 @@ use super::odds::{Bits, Odds};
 use super::symptom::Symptom;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{CHANGES, Conditions, FAULTS, Failure, drop_recovery};
-use squall_fuzzer::runner::{Run, Scout, weighted_events};
-use squall_judges::report::{Assessment, Judges};
+use squall_fuzzer::{CHANGES, Conditions, FAULTS, Scout, drop_recovery, weighted_events};
+use squall_judges::{Assessment, Judges};
+use squall_runner::{Failure, Run};
 
 /// The most runs for one failure.
 const MOST_RUNS: u64 = 120;

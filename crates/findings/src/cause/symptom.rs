@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 use squall_core::check::mistake::Wrong;
 use squall_core::plan::Plan;
 use squall_core::property::Property;
-use squall_fuzzer::fuzz::{CHANGES, Conditions, LEASES, Signature, expectation_name};
-use squall_fuzzer::runner::preface;
-use squall_judges::report::Assessment;
+use squall_fuzzer::{CHANGES, Conditions, LEASES, preface};
+use squall_judges::Assessment;
+use squall_runner::{Signature, expectation_name};
 
 /// How a failure first showed. It has no times, nodes or lines of code, so it outlasts edits and upgrades.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -145,7 +145,7 @@ fn without_folders(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_fuzzer::runner::Run;
+    use squall_runner::Run;
 
     #[test]
     fn missed_progress_has_the_symptom_of_a_missed_election_only_if_nobody_leads() {

@@ -8,8 +8,9 @@ use squall_core::replica::{Content, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, FIRST_CLIENT_KIND, Observer, Record};
 use squall_core::view::{Node, View};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Report, options_at};
+use squall_judges::options_at;
+use squall_report::Report;
+use squall_runner::Run;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

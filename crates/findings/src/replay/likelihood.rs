@@ -8,9 +8,8 @@
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_fuzzer::fuzz::Failure;
-use squall_fuzzer::runner::{Beginning, Run};
-use squall_judges::report::{Assessment, Ending, Judges};
+use squall_judges::{Assessment, Ending, Judges};
+use squall_runner::{Beginning, Failure, Run};
 
 /// Number of parts into which the events are divided at first.
 const PARTS: usize = 6;

@@ -9,8 +9,10 @@ use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{Beginning, cost_of_run};
-use squall_judges::report::{FaultSpan, Metrics, Report, Suspect};
+use squall_fuzzer::cost_of_run;
+use squall_judges::{FaultSpan, Metrics};
+use squall_report::{Report, Suspect};
+use squall_runner::Beginning;
 
 /// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in
 /// 3 % of cases.

@@ -10,8 +10,9 @@ use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Note, Observer, Record, Stimulus, digest};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Ending, Judges, Report};
+use squall_judges::{Ending, Judges};
+use squall_report::Report;
+use squall_runner::Run;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of broken rules that get a chain.

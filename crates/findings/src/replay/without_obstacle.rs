@@ -5,8 +5,8 @@ use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Hindered, Hindrance, Observer, Record};
 use squall_core::world::Remedy;
-use squall_fuzzer::runner::{Running, Watcher, contain};
-use squall_judges::report::{Cause, Election, Judges};
+use squall_judges::{Cause, Election, Judges};
+use squall_runner::{Running, Watcher, contain};
 use std::cell::RefCell;
 use std::sync::LazyLock;
 

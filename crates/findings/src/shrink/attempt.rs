@@ -2,9 +2,9 @@
 
 use crate::shrink::search::Trial;
 use squall_core::plan::Plan;
-use squall_fuzzer::fuzz::{Failure, Resolver, is_scenario};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Assessment, Evidence, Judges};
+use squall_fuzzer::{Resolver, is_scenario};
+use squall_judges::{Assessment, Evidence, Judges};
+use squall_runner::{Failure, Run};
 
 /// A judged run with its script.
 #[derive(Debug)]

@@ -14,9 +14,9 @@ use crate::shrink::likeness::{Causes, Likeness, Probe};
 use crate::shrink::search::Trial;
 use squall_core::plan::{Expectation, Implementation, Plan};
 use squall_core::replica::Reads;
-use squall_fuzzer::fuzz::{Signature, understates_timeouts};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Assessment, Judgement, Judges};
+use squall_fuzzer::understates_timeouts;
+use squall_judges::{Assessment, Judgement, Judges};
+use squall_runner::{Run, Signature};
 
 /// Number of seeds for the control runs with Squall's Raft. One may pass by luck.
 const CONTROL_SEEDS: u64 = 3;

@@ -24,7 +24,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Observer, Record};
-use squall_judges::report::{Assessment, Cause, Election, FaultSpan, Metrics, Shortfall};
+use squall_judges::{Assessment, Cause, Election, FaultSpan, Metrics, Shortfall};
 use std::collections::BTreeSet;
 use std::ops::Range;
 

@@ -16,7 +16,7 @@ use squall_core::replica::{Changes, Flow, Options, ReadBy};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
-use squall_fuzzer::fuzz::{
+use squall_fuzzer::{
     PERFECT_LINK, USUAL_BACKOFF, begin, drop_events_after_end, drop_recovery, finish, target_for,
 };
 use std::collections::BTreeSet;

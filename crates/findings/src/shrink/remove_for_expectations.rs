@@ -11,7 +11,7 @@ use super::remove::{
 use super::round::STEPS;
 use squall_core::plan::{End, Plan};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{begin, finish};
+use squall_fuzzer::{begin, finish};
 
 /// The passes for a failed expectation.
 pub(crate) const FOR_EXPECTATIONS: Passes = Passes {

@@ -8,7 +8,7 @@ use super::subset::lighten_load;
 use squall_core::plan::{Fault, Milestone, Plan};
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{drop_events_after_end, drop_recovery};
+use squall_fuzzer::{drop_events_after_end, drop_recovery};
 
 /// A reroll drops one storm in N, and one other fault in 2N. N is drawn from these numbers.
 const DROPPED_ONE_IN: [u64; 3] = [2, 4, 16];

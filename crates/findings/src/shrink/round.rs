@@ -5,7 +5,7 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::{Arrival, End, Plan, Start};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{begin, finish};
+use squall_fuzzer::{begin, finish};
 
 /// Steps for rounding times, in nanoseconds, the coarsest first.
 pub(crate) const STEPS: [u64; 8] =

@@ -25,7 +25,8 @@ use super::round::rounded;
 use super::subset::leap;
 use squall_core::plan::{Fault, Plan};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{Failure, Signature, is_slow};
+use squall_fuzzer::is_slow;
+use squall_runner::{Failure, Signature};
 
 /// Numbers of faults that leaps keep.
 const KEPT: [usize; 9] = [0, 1, 2, 3, 4, 5, 8, 13, 21];

@@ -4,9 +4,9 @@ use squall_core::check::Verdict;
 use squall_core::collections::SortedMap;
 use squall_core::plan::Plan;
 use squall_core::trace::{Body, Record};
-use squall_fuzzer::fuzz::Signature;
-use squall_fuzzer::runner::preface;
-use squall_judges::report::{Assessment, Evidence, Judgement};
+use squall_fuzzer::preface;
+use squall_judges::{Assessment, Evidence, Judgement};
+use squall_runner::Signature;
 
 /// The beginning of every such file.
 pub const BEGINNING: &str = "// Shrunk from ";
@@ -162,9 +162,8 @@ mod tests {
         let found = crate::shrink::attempt::find(&plan);
         let failed = (&found.assessment, found.evidence.as_ref());
         let signature = Signature::Safety(Property::Linearizability);
-        let head = head("x.ron", &plan, &signature, failed, &|kind| {
-            squall_fuzzer::runner::kind_name(kind).to_owned()
-        });
+        let head =
+            head("x.ron", &plan, &signature, failed, &|kind| squall_runner::kind_name(kind).to_owned());
         assert!(head.contains("\n// operation "), "the evidence has several lines:\n{head}");
         assert!(head.lines().all(|line| line.starts_with("//")), "{head}");
         assert_eq!(scenario::read(&(head + &scenario::write(&plan))).expect("a scenario").0, plan);

@@ -12,7 +12,7 @@ use squall_core::plan::{
 };
 use squall_core::rng::{Stream, below, log_uniform};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{begin, drop_recovery, finish};
+use squall_fuzzer::{begin, drop_recovery, finish};
 
 /// Maximum time between two faults, and maximum length of a fault unless it lasts to the end.
 const APART: Duration = Duration::from_secs(2);

@@ -7,10 +7,10 @@ use crate::cause::grouping::Clue;
 use crate::cause::needs::cost;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::Failure;
-use squall_fuzzer::runner::{Hunt, read_text};
-use squall_judges::report::Assessment;
-use squall_judges::report::format::counted;
+use squall_fuzzer::Hunt;
+use squall_judges::Assessment;
+use squall_judges::format::counted;
+use squall_runner::{Failure, read_text};
 use std::collections::BTreeMap;
 use std::path::Path;
 

@@ -10,14 +10,14 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::property::Property;
 use squall_core::time;
-use squall_fuzzer::fuzz::{Drawn, Failure, Strategy, slug_of};
-use squall_fuzzer::runner;
-use squall_fuzzer::runner::{Hunt, Hunter, JudgedRun, RandomRun, Run, Unjudged, allow_for_timers, preface};
-use squall_judges::report::{Assessment, Ending, Evidence, Inquiries, Report, RunVerdict, shell_word};
+use squall_fuzzer::{Drawn, Hunt, Hunter, RandomRun, Strategy, Unjudged, allow_for_timers, preface};
+use squall_judges::{Assessment, Ending, Evidence, RunVerdict, shell_word};
 use squall_language::adapters;
 use squall_language::adapters::{RESTARTS, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
+use squall_report::{Inquiries, Report};
+use squall_runner::{Failure, JudgedRun, Run, slug_of};
 use std::io::Write;
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
@@ -181,7 +181,7 @@ impl Storm {
                 ));
                 continue;
             }
-            let is_repeated = self.software.is_some() || runner::is_repeated(number, plan.seed);
+            let is_repeated = self.software.is_some() || squall_runner::is_repeated(number, plan.seed);
             let (run, assessed) = checked_run(plan, is_repeated);
             let report = run.report_from(assessed, Inquiries::default());
             unjudged.extend(report.liveness_not_judged().map(|why| (path, why)));
@@ -221,7 +221,7 @@ impl Storm {
             let preface = preface(&assessment).map_or(String::new(), |preface| preface + "\n");
             if chosen_seeds() == Some(seed..seed + 1) {
                 let (run, mut again) = checked_run(&plan, false);
-                runner::keep_own_violation(assessment, &mut again);
+                squall_runner::keep_own_violation(assessment, &mut again);
                 let again = run.report_from(again, Inquiries::default());
                 let story = describe_failure(Path::new(profile), &plan, &again);
                 panic!("{preface}{story}replay: {}", replay(Some(seed)));
@@ -367,12 +367,12 @@ impl Storm {
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
     fn repeat(&self, assessment: Assessment, plan: &Plan, number: u64, seed: u64) -> Assessment {
         if Failure::of(&assessment).is_some() {
-            return runner::repeat(assessment, (true, false), &|| Run::new(plan));
+            return squall_runner::repeat(assessment, (true, false), &|| Run::new(plan));
         }
 
         let is_repeated = match self.strategy {
             Strategy::Mixed | Strategy::Blind => {
-                runner::is_repeated(number, seed) && !runner::is_deterministic(&Run::new(plan))
+                squall_runner::is_repeated(number, seed) && !squall_runner::is_deterministic(&Run::new(plan))
             }
             Strategy::Learning => number == 0 || seed.is_multiple_of(LEARNED_REPEATED),
         };
@@ -410,7 +410,7 @@ impl Storm {
         let original = first.failure.clone()?;
 
         // A run that can't be written as a script stays as it was drawn.
-        let scripted = squall_fuzzer::fuzz::statable(first.script.clone()).ok().and_then(|script| {
+        let scripted = squall_fuzzer::statable(first.script.clone()).ok().and_then(|script| {
             let failure = attempt::find(&script).failure?;
             failure.is_alike(&original).then_some((script, failure))
         });
@@ -469,7 +469,7 @@ fn warn(line: &str) {
 /// Makes a run and assesses it. If it fails, or `is_repeated`, a second run has to be the same.
 fn checked_run(plan: &Plan, is_repeated: bool) -> (JudgedRun<'_>, Assessment) {
     let run = Run::new(plan).judge();
-    let assessed = runner::repeat(run.assess(), (is_repeated, false), &|| Run::new(plan));
+    let assessed = squall_runner::repeat(run.assess(), (is_repeated, false), &|| Run::new(plan));
     (run, assessed)
 }
 
@@ -489,7 +489,7 @@ fn describe_failure(path: &Path, plan: &Plan, report: &Report) -> String {
 
 /// The story of a failure, as a comment.
 fn head(from: &str, plan: &Plan, failure: &Failure, run: (&Assessment, Option<&Evidence>)) -> String {
-    let kind_name = |kind| runner::kind_name_in(plan.cluster.implementation, kind).to_owned();
+    let kind_name = |kind| squall_runner::kind_name_in(plan.cluster.implementation, kind).to_owned();
     shrunk::head(from, plan, &failure.signature, run, &kind_name)
 }
 
@@ -553,12 +553,13 @@ fn scenarios_in(files: &Path, implementation: Option<Implementation>) -> Vec<(Pa
 fn beside(profile: &Path) -> impl Fn(&str) -> Result<String, String> {
     move |file| {
         let path = profile.parent().unwrap_or(profile).join(file);
-        runner::read_text(&path, scenario::MAX_BYTES as u64, "profile").map_err(|error| error.to_string())
+        squall_runner::read_text(&path, scenario::MAX_BYTES as u64, "profile")
+            .map_err(|error| error.to_string())
     }
 }
 
 fn read_text(path: &Path) -> String {
-    let text = runner::read_text(path, scenario::MAX_BYTES as u64, "scenario");
+    let text = squall_runner::read_text(path, scenario::MAX_BYTES as u64, "scenario");
     text.unwrap_or_else(|error| panic!("{error}"))
 }
 
@@ -612,7 +613,7 @@ fn cargo_test(package: Option<&str>, test: Option<&str>) -> String {
 mod tests {
     use super::*;
     use squall_core::time::Time;
-    use squall_fuzzer::fuzz::Signature;
+    use squall_runner::Signature;
 
     #[test]
     fn the_replay_line_reaches_the_test_wherever_it_is() {

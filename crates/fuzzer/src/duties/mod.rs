@@ -27,20 +27,20 @@ mod service;
 #[cfg(test)]
 mod tests;
 
+use crate::cut_short;
 use crate::draw::plan::choose;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
-use crate::run::cut_short;
-use crate::run::one::Run;
-use crate::signature::Failure;
 use allowance::Allowance;
 use conditions::Conditions;
 use rest::Ending;
 use script::{Demand, DutyScenario};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
-use squall_judges::report::{Assessment, Coverage, Feature, Judgement, Judges, Point};
+use squall_judges::{Assessment, Coverage, Judgement, Judges, Point};
 use squall_language::adapters;
+use squall_report::Feature;
+use squall_runner::{Failure, Run};
 
 /// The time that a step of a duty gets at first, in longest election timeouts. It is nearly always enough.
 const USUAL_PATIENCE: u64 = 4;

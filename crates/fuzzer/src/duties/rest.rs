@@ -5,7 +5,6 @@ use super::allowance::Allowance;
 use super::conditions::Conditions;
 use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
-use crate::run::one::Run;
 use crate::script::resolve::Resolver;
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Expectation, Moment, Plan, Settle, Span};
@@ -13,6 +12,7 @@ use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, MembersPart, Observer, Record};
 use squall_core::view::View;
+use squall_runner::Run;
 use std::num::NonZeroU64;
 
 /// A cluster is at rest once nothing has changed for this many of its longest election timeouts. Some

@@ -13,7 +13,7 @@ use squall_core::plan::{
 use squall_core::replica::{Members, Options, Traffic};
 use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::adapters;
 use std::num::NonZeroU64;
 

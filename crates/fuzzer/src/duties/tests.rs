@@ -6,7 +6,7 @@ use crate::timers::Timers;
 use squall_core::plan::Found;
 use squall_core::raft::RaftSoftware;
 use squall_core::replica::{Boot, Class, Effects, Replica, Software, Unrecoverable};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_language::scenario;
 
 /// Enough for these seeds, and far cheaper than the full patience.

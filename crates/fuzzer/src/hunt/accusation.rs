@@ -6,14 +6,13 @@
 use super::random_run::RandomRun;
 use super::scout::Scout;
 use super::unjudged::Unjudged;
-use crate::run::one::Run;
-use crate::signature::Signature;
 use squall_core::ids::{Index, NodeSet};
 use squall_core::plan::{Arrival, Clients, Core, Plan, Settle};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, MembersPart, Observer, Record};
-use squall_judges::report::{Assessment, Judgement, Judges, RunVerdict};
+use squall_judges::{Assessment, Judgement, Judges, RunVerdict};
 use squall_language::adapters::{self, REMOVAL_FROM_TWO};
+use squall_runner::{Run, Signature};
 
 /// A cluster has to carry this many times its load, or it may never work off what its faults have piled up.
 const HEADROOM: u32 = 2;

@@ -6,18 +6,16 @@
 use super::random_run::RandomRun;
 use super::scout::{Scout, is_service};
 use super::settings::Hunt;
-use crate::claims;
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::{FIRST_LIMIT, FloodGauge, HALF_OF_FIRST_LIMIT, is_flood};
 use crate::liveness_bounds::owed_recovery::Recovery;
 use crate::liveness_bounds::probes::Probes;
-use crate::run::one::Run;
-use crate::run::{cut_short, repeat};
 use crate::script::resolve::Resolver;
-use crate::signature::Failure;
+use crate::{claims, cut_short};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Coverage, Judges, Livelock, RunVerdict};
+use squall_judges::{Coverage, Judges, Livelock, RunVerdict};
+use squall_runner::{Failure, Run};
 use std::num::NonZeroU64;
 
 /// How long a first attempt lasts.
@@ -144,7 +142,7 @@ fn without_recovery(hunt: &Hunt<'_>, first: RandomRun, after: Duration) -> Rando
     plan.expectations.clear();
 
     let mut again = run_whole(hunt, hunt.prepared(plan));
-    repeat::keep_own_violation(assessment, &mut again.assessment);
+    squall_runner::keep_own_violation(assessment, &mut again.assessment);
     again
 }
 

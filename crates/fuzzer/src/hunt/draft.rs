@@ -2,12 +2,12 @@
 
 use super::attempts::{FirstAttempt, Length};
 use super::settings::Hunt;
+use crate::cut_short;
 use crate::draw::plan::{left_out, with_transport};
 use crate::learn::learner::{Choice, Learner, Lesson};
-use crate::run::cut_short;
-use crate::signature::Failure;
 use squall_core::plan::{Implementation, Plan};
 use squall_language::adapters::Unexpressed;
+use squall_runner::Failure;
 
 /// One run out of this many gets the costly checks: it lasts to its end to show that every operation
 /// succeeds, and may have its quorums probed.

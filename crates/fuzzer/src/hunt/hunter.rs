@@ -12,13 +12,11 @@ use super::settings::Hunt;
 use super::unjudged::Unjudged;
 use super::{accusation, quiet_probe};
 use crate::liveness_bounds::probes::Probes;
-use crate::run::pool::{in_order, in_turns};
-use crate::run::{cut_short, repeat};
-use crate::signature::Failure;
-use crate::{demands, duties};
+use crate::{cut_short, demands, duties};
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
+use squall_runner::{Failure, in_order, in_turns};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -191,7 +189,7 @@ fn record(hunt: &Hunt<'_>, mut run: RandomRun) -> RandomRun {
     {
         let (plan, mut assessment) =
             cut_short::finding(&run.plan, &failure, Time::ZERO + run.assessment.simulated);
-        repeat::keep_own_violation(run.assessment, &mut assessment);
+        squall_runner::keep_own_violation(run.assessment, &mut assessment);
         (run.plan, run.assessment) = (plan, assessment);
     }
 

@@ -1,14 +1,12 @@
 //! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
 
-use crate::run::beginning::Beginning;
-use crate::run::one::Run;
-use crate::signature::Failure;
 use squall_core::ids::{Address, Index, NodeId};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::Time;
 use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record, Stimulus};
-use squall_judges::report::{Assessment, Judges};
+use squall_judges::{Assessment, Judges};
+use squall_runner::{Beginning, Failure, Run};
 
 /// The report of a probe, if it fails.
 pub(crate) fn failure(probe: &Plan) -> Option<Assessment> {
@@ -119,11 +117,41 @@ impl Observer for Watched {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::draw::plan::draw;
     use crate::hunt::scout::Scout;
     use crate::liveness_bounds::owed_recovery::Tested;
-    use crate::run::beginning::tests::{plans, records};
     use crate::seeds::some_of;
     use crate::timers::Timers;
+    use squall_language::scenario::read_profile;
+
+    fn plans(profile: &'static str) -> impl Iterator<Item = Plan> {
+        let file = squall_scenarios::SHIPPED.get_file(format!("{profile}.ron")).expect("a file");
+        let (profile, _) = read_profile(file.contents_utf8().expect("text")).expect("a profile");
+        some_of(0..30)
+            .map(move |seed| Plan { events: std::num::NonZeroU64::new(20_000), ..draw(&profile, seed) })
+    }
+
+    fn records(plan: &Plan) -> Vec<Record> {
+        let mut records = Vec::new();
+        Run::new(plan).watch(&mut records).expect("no panic");
+        records
+    }
+
+    #[test]
+    fn a_copy_goes_on_exactly_as_the_original() {
+        for plan in ["profiles/default", "profiles/cruel", "profiles/flurries"].into_iter().flat_map(plans) {
+            let whole = records(&plan);
+            let beginning = Beginning::new(&plan, whole[whole.len() / 2].time, Vec::new());
+            // What one copy does leaves the next one as it was.
+            let (other, _) = beginning.go_on(|mut world| {
+                world.branch(1);
+                world.run()
+            });
+            let (same, _) = beginning.go_on(|world| world.run());
+            assert!(beginning.is_copied(), "{}: it is copied", plan.seed);
+            assert!(same == whole && other != whole, "{}, seed {}", plan.name, plan.seed);
+        }
+    }
 
     #[test]
     fn probes_of_quorums_go_on_from_one_beginning_as_by_their_own_plans() {

@@ -1,10 +1,11 @@
 //! What a hunt finds out with one seed.
 
 use super::unjudged::Unjudged;
-use crate::run::cut_short;
+use crate::cut_short;
 use squall_core::plan::Plan;
-use squall_judges::report::{Assessment, Coverage, Feature, Judges, Point};
+use squall_judges::{Assessment, Coverage, Judges, Point};
 use squall_language::adapters::Unexpressed;
+use squall_report::Feature;
 
 /// A random run.
 #[non_exhaustive]

@@ -4,16 +4,16 @@
 //! serves most operations. So it takes about half of a run's events, though most clusters recover within an
 //! election timeout or two. A [`Scout`] observes a run in place of its judges, and ends it then.
 
+use crate::cut_short;
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::FloodGauge;
 use crate::liveness_bounds::probes::Probes;
-use crate::run::cut_short;
 use squall_core::ids::{Address, Index};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Act, Observer, Record, Stimulus};
-use squall_judges::report::{Coverage, Judges};
+use squall_judges::{Coverage, Judges};
 
 /// Whether an expectation asks that every operation succeeds. Only the whole calm can show that.
 pub(super) const fn is_service(expectation: &Expectation) -> bool {

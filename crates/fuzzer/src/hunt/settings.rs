@@ -12,8 +12,9 @@ use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::rng::{Rate, Stream};
 use squall_core::time::Duration;
 use squall_core::trace::ActionKind;
-use squall_judges::report::format::short;
-use squall_judges::report::{Feature, Point};
+use squall_judges::Point;
+use squall_judges::format::short;
+use squall_report::Feature;
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 

@@ -1,6 +1,5 @@
 //! Measures the election timeouts of software that does not come with Squall.
 
-use crate::run::one::Run;
 use crate::timers::{NARROW, SETTINGS, Timeouts, Timers, keeps_to, understates_timeouts};
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Expectation, Guest, Implementation, Plan};
@@ -10,6 +9,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use squall_language::adapters::command_in;
 use squall_language::scenario;
+use squall_runner::Run;
 use std::num::NonZeroU64;
 use std::ptr;
 use std::sync::{Mutex, PoisonError};

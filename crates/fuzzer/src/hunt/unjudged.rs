@@ -1,7 +1,7 @@
 //! The checks of a random run that are left out if their premises don't hold.
 
 use squall_core::plan::Plan;
-use squall_judges::report::Judges;
+use squall_judges::Judges;
 
 /// A check that a seed was due, but that says nothing about the software.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

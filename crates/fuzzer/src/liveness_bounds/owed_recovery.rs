@@ -16,7 +16,7 @@ use crate::common_values::LONGEST;
 use crate::timers::Timers;
 use squall_core::plan::{Expectation, Moment, Operations, Plan, Span};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Assessment, Judgement, RunVerdict};
+use squall_judges::{Assessment, Judgement, RunVerdict};
 
 pub(crate) use super::exemptions::Exemption;
 pub(crate) use super::recovery_bounds::{Tested, USUAL_BOUND};

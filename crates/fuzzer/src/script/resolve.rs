@@ -14,7 +14,7 @@ use squall_core::plan::{
 };
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
-use squall_judges::report::kept_apart;
+use squall_judges::kept_apart;
 use std::collections::BTreeSet;
 
 /// Observes the faults of a run: times and targets.

@@ -9,8 +9,9 @@ pub use overlaps::overlapping_faults;
 use squall_core::collections::SortedSet;
 use squall_core::plan::Plan;
 use squall_findings::{Harm, Proof, Proven, Prover};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{FaultSpan, Outage, Report, RunVerdict, Suspect};
+use squall_judges::{FaultSpan, RunVerdict};
+use squall_report::{Outage, Report, Suspect};
+use squall_runner::Run;
 
 /// One outage, and what the runs without each fault say about its blame.
 #[derive(Clone, Debug)]

@@ -6,7 +6,7 @@ use serde_json::json;
 use squall_core::plan::Plan;
 use squall_experiment::Runner;
 use squall_findings::Proof;
-use squall_judges::report::format::{count, counted, moment, percent, short};
+use squall_judges::format::{count, counted, moment, percent, short};
 use squall_render::json_document::JsonDocument;
 use squall_render::page::{BAD, FAINT, Form, Grid, Page};
 use squall_system::progress::Progress;

@@ -10,9 +10,9 @@ use crate::software::Guest;
 use squall_core::replica::{GivenUp, Topic};
 use squall_core::time::Duration;
 use squall_core::trace::{Body, Note, Observer, Record};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use squall_language::adapters;
+use squall_runner::Run;
 use squall_system::progress::Progress;
 
 /// The number of phases in the schedule.

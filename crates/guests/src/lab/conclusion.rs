@@ -8,8 +8,8 @@ use super::parts::name_of;
 use super::text::{BAD, GOOD, ODD, TITLE, Text, without_colours};
 use anstyle::Style;
 use serde_json::{Value, json};
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::counted;
+use squall_judges::RunVerdict;
+use squall_judges::format::counted;
 use squall_system::lab::Part;
 
 /// What has become of a part.

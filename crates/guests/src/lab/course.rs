@@ -17,7 +17,7 @@ use super::survey::Harness;
 use prospect::RUNS;
 use scripts::{TESTS, Test};
 use squall_core::plan::{Action, Plan};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_system::lab::{Part, Trouble};
 use squall_system::progress::Progress;
 use std::collections::BTreeMap;

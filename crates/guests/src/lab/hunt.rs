@@ -9,7 +9,6 @@ use super::storms::suits_the_lab;
 use super::trials::{Trials, Tried};
 use squall_core::plan::Plan;
 use squall_findings::{Shrink, Trial};
-use squall_fuzzer::runner::{self};
 use squall_system::files::unless_interrupted;
 use squall_system::lab::Part;
 use squall_system::progress::Progress;
@@ -112,7 +111,7 @@ impl Hunt {
         let mut hunted = Hunted::default();
         let mut trouble = None;
         let try_seed = |number| unless_interrupted(|| trials.of_seed(seeds.start + number));
-        runner::in_order(self.threads, count, try_seed, |number, result| {
+        squall_runner::in_order(self.threads, count, try_seed, |number, result| {
             let Some(result) = result else { return ControlFlow::Break(()) };
             let seed = seeds.start + number;
             progress.iter().for_each(Progress::step);
@@ -258,7 +257,7 @@ mod tests {
     use super::*;
     use squall_core::ids::NodeId;
     use squall_core::time::Time;
-    use squall_judges::report::RunVerdict;
+    use squall_judges::RunVerdict;
 
     fn events(kinds: &str) -> Vec<Event> {
         let read =

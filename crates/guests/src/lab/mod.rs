@@ -58,7 +58,7 @@ use hunt::{Hunt, Seen, now};
 use parts::{PARTS, share_of_time};
 use solution::Solution;
 use squall_core::time::Duration;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use squall_system::lab::{Part, Request, Terminal, Trouble};
 use std::time::Instant;
 use storms::Storms;

@@ -12,7 +12,7 @@ use super::text::{TITLE, seconds, server};
 use super::{Lab, prints};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{RunVerdict, shell_word};
+use squall_judges::{RunVerdict, shell_word};
 use squall_system::lab::{Part, Trouble};
 
 /// How long the page of a run goes on after its problem, so that it shows the whole step.

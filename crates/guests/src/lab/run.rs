@@ -16,9 +16,9 @@ use squall_core::plan::Plan;
 use squall_core::replica::{Role, Software, Topic};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Loss, Note, Observer, Record, digest};
-use squall_fuzzer::fuzz::{self, Resolver, Signature};
-use squall_fuzzer::runner;
-use squall_judges::report::RunVerdict;
+use squall_fuzzer::Resolver;
+use squall_judges::RunVerdict;
+use squall_runner::Signature;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -94,14 +94,14 @@ impl Failure {
     }
 
     /// The failure in the shrinker's form, whose signature tells whether a smaller run fails in the same way.
-    pub(super) fn for_shrinking(&self, faults: usize) -> fuzz::Failure {
+    pub(super) fn for_shrinking(&self, faults: usize) -> squall_runner::Failure {
         let signature = match self {
             Self::Broken { name, .. } => Signature::of_rule(name),
             Self::Stalled(Stall { had_leader: true, .. }) => Signature::Expectation("agreement".into()),
             Self::Stalled(_) => Signature::Expectation("leader".into()),
             Self::Departed(event) => Signature::of_rule(event.departure().unwrap_or_default()),
         };
-        fuzz::Failure { signature, at: self.time(), faults: faults as u64 }
+        squall_runner::Failure { signature, at: self.time(), faults: faults as u64 }
     }
 }
 
@@ -227,7 +227,7 @@ pub(super) fn run(plan: &Plan, judging: Judging, is_detailed: bool) -> Result<Ru
         run: Run::new(plan.clone()),
     };
 
-    let end = runner::Run::new(plan).watch(&mut watch).map_err(|panic| panic.message)?;
+    let end = squall_runner::Run::new(plan).watch(&mut watch).map_err(|panic| panic.message)?;
 
     // No later record prompts a look at the last step, or at a deadline that passed in silence.
     watch.judge();

@@ -9,7 +9,6 @@ use super::parts::name_of;
 use squall_core::plan::{Action, Clients, Implementation, Mix, Plan, Profile, Rpc};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz;
 use squall_language::scenario;
 use squall_system::lab::Part;
 
@@ -91,7 +90,7 @@ impl Storms {
     pub(super) fn plan(&self, seed: u64) -> Plan {
         let is_beyond = seed % BEYOND_EVERY == BEYOND_EVERY - 1;
         let profile = if is_beyond { &self.beyond_the_course } else { &self.like_the_course };
-        let mut plan = fuzz::draw(profile, seed);
+        let mut plan = squall_fuzzer::draw(profile, seed);
 
         // The fuzzer also draws things that the lab lacks.
         plan.cluster.rpc = Rpc::plain(plan.cluster.rpc.timeout);

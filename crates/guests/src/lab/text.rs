@@ -4,7 +4,7 @@ use super::event::Event;
 use anstyle::{AnsiColor, Style};
 use squall_core::ids::NodeId;
 use squall_core::time::Time;
-use squall_judges::report::format::wrap;
+use squall_judges::format::wrap;
 use std::fmt::Write;
 
 pub(super) const TITLE: Style = Style::new().bold();

@@ -8,7 +8,7 @@ use super::super::{Mistake, release, workloads};
 use super::{count, time};
 use squall_core::plan::System;
 use squall_core::time::Duration;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_language::scenario::RealTimers;
 
 /// The default of `raft-max-inflight-msgs`, which a scenario need not state.

@@ -12,7 +12,7 @@ use squall_core::replica::{Refusal, Role, VoteRefusal};
 use squall_core::trace::{Act, ActionKind, Body, BreakerState, FaultSource, Loss, Record, Rejection};
 
 /// The acts by which a fault of this kind shows.
-pub(crate) const fn acts_of(kind: ActionKind) -> &'static [Act] {
+pub const fn acts_of(kind: ActionKind) -> &'static [Act] {
     use ActionKind as Kind;
     match kind {
         Kind::Partition | Kind::Deaf | Kind::Mute | Kind::NewClusterId => &[Act::Cut],
@@ -57,7 +57,7 @@ type Counts = [u64; 4];
 
 /// The acts of a run.
 #[derive(Clone, Debug)]
-pub(crate) struct Acts {
+pub struct Acts {
     active: Vec<ActiveFault>,
     of_faults: IdMap<FaultSource, Counts>,
     unclaimed: [u64; Act::KINDS],
@@ -100,13 +100,13 @@ impl Acts {
     }
 
     /// Each act that a fault or a storm of this kind can have, with its number.
-    pub(crate) fn of_fault(&self, source: FaultSource, kind: ActionKind) -> Vec<(Act, u64)> {
+    pub fn of_fault(&self, source: FaultSource, kind: ActionKind) -> Vec<(Act, u64)> {
         let counts = self.of_faults.get(&source).copied().unwrap_or_default();
         acts_in(self.imitates_system, kind).iter().copied().zip(counts).collect()
     }
 
     /// The number of these acts that no fault has caused.
-    pub(crate) const fn unclaimed(&self, act: Act) -> u64 {
+    pub const fn unclaimed(&self, act: Act) -> u64 {
         self.unclaimed[act as usize]
     }
 

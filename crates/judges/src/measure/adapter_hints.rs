@@ -10,12 +10,12 @@ use squall_core::trace::{Body, Record, Rejection};
 
 /// The first sign of each mistake.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Mistakes {
+pub struct Mistakes {
     refused: Option<(Address, &'static str)>,
     undecodable: Option<Address>,
     /// Whether a node was woken, or something may have prevented that.
     may_have_deadlines: bool,
-    pub(crate) seen: Seen,
+    pub seen: Seen,
 }
 
 impl Mistakes {

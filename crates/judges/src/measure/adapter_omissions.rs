@@ -8,7 +8,7 @@ use squall_core::trace::{ActionKind, Hindered};
 
 /// Something that the software never did in a whole run, although it had to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Omission {
+pub enum Omission {
     Status,
     Votes,
     Accepted,
@@ -18,7 +18,7 @@ pub(crate) enum Omission {
 
 /// What a run has shown at least once.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Seen {
+pub struct Seen {
     pub(crate) written_term: bool,
     pub(crate) changed_role: bool,
     pub(crate) granted_vote: bool,
@@ -31,7 +31,7 @@ pub(crate) struct Seen {
 
 impl Seen {
     /// The omissions of a run that is over.
-    pub(crate) fn omissions(self, plan: &Plan, counters: &Counters) -> Vec<Omission> {
+    pub fn omissions(self, plan: &Plan, counters: &Counters) -> Vec<Omission> {
         let has = |kinds: &[ActionKind]| plan.actions().any(|action| kinds.contains(&action.kind()));
         // A new leader may append two entries of its own.
         let has_commands = counters.entries_committed > 2 * counters.elections
@@ -83,7 +83,7 @@ impl Omission {
     }
 
     /// What happened.
-    pub(crate) const fn what(self) -> &'static str {
+    pub const fn what(self) -> &'static str {
         match self {
             Self::Status => "the software never reported a role",
             Self::Votes => "no message was marked as a vote, so votes went unchecked",
@@ -94,7 +94,7 @@ impl Omission {
     }
 
     /// Whether it explains an outage better than faults do.
-    pub(crate) const fn explains(self, has_leader: bool, has_fault: bool) -> bool {
+    pub const fn explains(self, has_leader: bool, has_fault: bool) -> bool {
         match self {
             Self::Status => true,
             Self::Votes => false,

@@ -119,7 +119,7 @@ impl ElectionRecord {
 
     /// The parts of the elections and interruptions that lie outside these periods without an effective
     /// leader, in order.
-    pub(crate) fn outside(&self, vacancies: &[Election]) -> Vec<Window> {
+    pub fn outside(&self, vacancies: &[Election]) -> Vec<Window> {
         let end_of =
             |vacancy: &Election| Time::ZERO + vacancy.from.since(Time::ZERO).saturating_add(vacancy.vacant);
         let mut parts = Vec::new();

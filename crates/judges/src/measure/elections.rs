@@ -67,7 +67,7 @@ impl Election {
     }
 
     /// Its beginning and its end.
-    pub(crate) fn period(&self) -> (Time, Time) {
+    pub fn period(&self) -> (Time, Time) {
         (self.from, self.end())
     }
 
@@ -123,7 +123,7 @@ pub struct Announced {
 
 /// Records spans as they begin and end.
 #[derive(Clone, Debug)]
-pub(crate) struct Elections {
+pub struct Elections {
     /// Finished spans, with the terms in which nodes asked for votes. Any of these terms may still get a
     /// leader, so split votes are counted at the end.
     closed: Vec<(Election, SortedSet<Term>)>,
@@ -143,7 +143,7 @@ pub(crate) struct Elections {
     awaits_leader: bool,
     /// Why nobody leads.
     pub(crate) causes: Causes,
-    pub(crate) rivals: Rivals,
+    pub rivals: Rivals,
     pub(crate) overlaps: Overlaps,
     instant: Instant,
 }

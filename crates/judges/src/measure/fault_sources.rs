@@ -4,7 +4,7 @@ use squall_core::plan::{Action, Plan};
 use squall_core::trace::FaultSource;
 
 /// The action of each fault and storm, with its source.
-pub(crate) fn actions(plan: &Plan) -> impl Iterator<Item = (FaultSource, &Action)> {
+pub fn actions(plan: &Plan) -> impl Iterator<Item = (FaultSource, &Action)> {
     let faults = (0..plan.faults.len() as u32).map(FaultSource::Fault);
     faults.chain((0..).map(FaultSource::Storm)).zip(plan.actions())
 }
@@ -15,7 +15,7 @@ pub(crate) fn matching(plan: &Plan, condition: impl Fn(&Action) -> bool) -> Vec<
 }
 
 /// The action of this fault or storm.
-pub(crate) fn action(plan: &Plan, source: FaultSource) -> Option<&Action> {
+pub fn action(plan: &Plan, source: FaultSource) -> Option<&Action> {
     match source {
         FaultSource::Fault(place) => plan.faults.get(place as usize).map(|fault| &fault.action),
         FaultSource::Storm(place) => plan.storms.get(place as usize).map(|storm| &storm.action),
@@ -23,7 +23,7 @@ pub(crate) fn action(plan: &Plan, source: FaultSource) -> Option<&Action> {
 }
 
 /// Whether this is a storm that belongs to the cluster, and so tests nothing.
-pub(crate) fn is_automation(plan: &Plan, source: FaultSource) -> bool {
+pub fn is_automation(plan: &Plan, source: FaultSource) -> bool {
     let FaultSource::Storm(place) = source else { return false };
     plan.storms.get(place as usize).is_some_and(|storm| storm.is_automation)
 }

@@ -119,7 +119,7 @@ struct Handover {
 
 /// Records faults as they begin and end.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Faults {
+pub struct Faults {
     voters: u32,
     /// The ids of the plan's scripted faults.
     ids: Vec<Option<String>>,
@@ -145,7 +145,7 @@ pub(crate) struct Faults {
     handover: Option<Handover>,
     /// The highest term that has had a leader.
     led: Term,
-    pub(crate) orders: Orders,
+    pub orders: Orders,
 }
 
 impl Faults {
@@ -310,7 +310,7 @@ impl Faults {
     }
 
     /// The id of a fault, or else its place in the scenario.
-    pub(crate) fn name(&self, source: FaultSource) -> String {
+    pub fn name(&self, source: FaultSource) -> String {
         let id = match source {
             FaultSource::Fault(place) => self.ids.get(place as usize).cloned().flatten(),
             FaultSource::Storm(place) => {

@@ -9,7 +9,7 @@ use squall_core::time::{Duration, Time};
 
 /// The long pauses between events of one kind.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Pauses {
+pub struct Pauses {
     /// The time of the last event.
     last: Time,
     ended: Vec<(Time, Time)>,
@@ -25,7 +25,7 @@ impl Pauses {
     }
 
     /// The parts of the pauses that lie in this period, in order.
-    pub(crate) fn during(&self, (from, to): (Time, Time)) -> impl Iterator<Item = (Time, Time)> {
+    pub fn during(&self, (from, to): (Time, Time)) -> impl Iterator<Item = (Time, Time)> {
         let first = self.ended.partition_point(|pause| pause.1 <= from);
         let pauses = self.ended[first..].iter().copied().chain([(self.last, to)]);
         pauses.take_while(move |pause| pause.0 < to).map(move |pause| (pause.0.max(from), pause.1.min(to)))
@@ -46,7 +46,7 @@ struct Node {
 
 /// Tracks the pauses of each node.
 #[derive(Clone, Debug)]
-pub(crate) struct Headway {
+pub struct Headway {
     nodes: Vec<Node>,
     /// Shorter pauses are left out.
     least: Duration,
@@ -86,7 +86,7 @@ impl Headway {
     }
 
     /// Whether a leader compacted entries that this node lacked in this period, so that it needed a snapshot.
-    pub(crate) fn was_outrun(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
+    pub fn was_outrun(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
         let node = &self.nodes[node.slot()];
         // A new member was outrun before it joined. If its log never grew, it still lacked those entries.
         node.outrun.iter().any(|(at, last)| *at <= to && (from <= *at || *last == node.last))
@@ -116,12 +116,12 @@ impl Headway {
     }
 
     /// The pauses in which this node neither appended a further entry nor applied one.
-    pub(crate) fn standing(&self, node: NodeId) -> &Pauses {
+    pub fn standing(&self, node: NodeId) -> &Pauses {
         &self.nodes[node.slot()].headway
     }
 
     /// The pauses in which no request of a client reached this node.
-    pub(crate) fn unasked(&self, node: NodeId) -> &Pauses {
+    pub fn unasked(&self, node: NodeId) -> &Pauses {
         &self.nodes[node.slot()].requests
     }
 }

@@ -10,14 +10,14 @@ use squall_core::trace::{
 };
 
 /// The end of a stretch that has none yet.
-pub(crate) const OPEN: Time = Time::from_nanos(u64::MAX);
+pub const OPEN: Time = Time::from_nanos(u64::MAX);
 
 /// A set of functions, one bit for each.
-pub(crate) type Functions = u32;
+pub type Functions = u32;
 
-pub(crate) const ALL: Functions = u32::MAX;
+pub const ALL: Functions = u32::MAX;
 
-pub(crate) const fn functions(all: &[Function]) -> Functions {
+pub const fn functions(all: &[Function]) -> Functions {
     match all {
         [] => 0,
         [first, rest @ ..] => 1 << *first as u32 | functions(rest),
@@ -32,7 +32,7 @@ const ROOM: usize = 8_192;
 
 /// How a stretch hinders, from the weakest on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) enum Grip {
+pub enum Grip {
     /// It stops nothing by itself, but may explain a backlog or a timeout.
     Changes,
     Drops,
@@ -42,34 +42,34 @@ pub(crate) enum Grip {
 
 /// A time in which one fault or setting hindered one channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Stretch {
-    pub(crate) channel: Channel,
-    pub(crate) by: Origin,
-    pub(crate) grip: Grip,
+pub struct Stretch {
+    pub channel: Channel,
+    pub by: Origin,
+    pub grip: Grip,
     /// The functions of the messages that it hindered.
-    pub(crate) functions: Functions,
-    pub(crate) from: Time,
-    pub(crate) to: Time,
+    pub functions: Functions,
+    pub from: Time,
+    pub to: Time,
     /// Its longest delay.
-    pub(crate) longest: Duration,
+    pub longest: Duration,
     /// The record of its first hindrance.
-    pub(crate) record: Option<RecordId>,
+    pub record: Option<RecordId>,
 }
 
 impl Stretch {
     /// Whether it is the wait of a client, which hinders no message.
-    pub(crate) fn is_wait(&self) -> bool {
+    pub fn is_wait(&self) -> bool {
         self.by == Origin::Setting(Setting::ClientWait)
     }
 
     /// Whether it is the open breaker of a client, which hinders only the requests that are not sent yet.
-    pub(crate) fn is_client_breaker(&self) -> bool {
+    pub fn is_client_breaker(&self) -> bool {
         self.by == Origin::Setting(Setting::Breaker)
             && matches!(self.channel, Channel::Link(from, _) if from.as_client().is_some())
     }
 
     /// Sender and receiver, if it is a TCP connection that is backing off.
-    pub(crate) const fn backing_off(&self) -> Option<(Address, Address)> {
+    pub const fn backing_off(&self) -> Option<(Address, Address)> {
         match (self.by, self.channel) {
             (Origin::Setting(Setting::TcpBackoff), Channel::Link(from, to)) => Some((from, to)),
             _ => None,
@@ -106,21 +106,21 @@ impl Stretch {
 
 /// The role of a node from some time on.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Turn {
-    pub(crate) from: Time,
-    pub(crate) role: Role,
-    pub(crate) term: Term,
+pub struct Turn {
+    pub from: Time,
+    pub role: Role,
+    pub term: Term,
     /// Whether it knows a leader.
-    pub(crate) is_led: bool,
+    pub is_led: bool,
 }
 
 /// A voter's refusal of a candidate.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Refusal {
-    pub(crate) at: Time,
-    pub(crate) voter: NodeId,
-    pub(crate) candidate: NodeId,
-    pub(crate) why: VoteRefusal,
+pub struct Refusal {
+    pub at: Time,
+    pub voter: NodeId,
+    pub candidate: NodeId,
+    pub why: VoteRefusal,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -132,21 +132,21 @@ struct Begun {
 
 /// The hindrances of a run. It stays empty in a calm one.
 #[derive(Clone, Debug)]
-pub(crate) struct Ledger {
-    pub(crate) stretches: Vec<Stretch>,
+pub struct Ledger {
+    pub stretches: Vec<Stretch>,
     /// What faults have left behind, in order of time.
-    pub(crate) marks: Vec<Stretch>,
+    pub marks: Vec<Stretch>,
     /// The roles of each node, in order of time. A node that is down counts as a follower.
-    pub(crate) turns: Vec<Vec<Turn>>,
+    pub turns: Vec<Vec<Turn>>,
     /// When the process of each node ended, and when it started again, in order of time.
     downtimes: Vec<Vec<(Time, Time)>>,
     /// The refusals of votes for a log or a priority, in order of time.
-    pub(crate) refusals: Vec<Refusal>,
+    pub refusals: Vec<Refusal>,
     /// When a leader began to hand over to which node.
-    pub(crate) successors: Vec<(Time, NodeId)>,
+    pub successors: Vec<(Time, NodeId)>,
     /// The faults that did harm only because another restarted the node, each with the stretch of that other
     /// one.
-    pub(crate) restarts: Vec<(Origin, Stretch)>,
+    pub restarts: Vec<(Origin, Stretch)>,
     /// The place of the last stretch of each kind.
     latest: IdMap<(u64, u64), usize>,
     /// The places of the stretches that have no end yet.
@@ -323,7 +323,7 @@ impl Ledger {
     }
 
     /// The kind of the fault; none for a setting.
-    pub(crate) fn action(&self, by: Origin) -> Option<ActionKind> {
+    pub fn action(&self, by: Origin) -> Option<ActionKind> {
         let Origin::Fault(fault) = by else { return None };
         self.begun(fault).map(|it| it.action)
     }
@@ -390,7 +390,7 @@ impl Ledger {
     }
 
     /// Whether the process of a node was not running for some part of a period.
-    pub(crate) fn was_down(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
+    pub fn was_down(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
         let all = &self.downtimes[node.slot()];
         let later = all[all.partition_point(|(_, back)| *back <= from)..].iter();
         later.take_while(|(down, _)| *down < to).any(|(down, back)| down < back)

@@ -52,13 +52,13 @@ impl Believed {
 #[derive(Clone, Debug)]
 pub struct Metrics {
     counters: Counters,
-    pub(crate) mistakes: Mistakes,
+    pub mistakes: Mistakes,
     places: Places,
     elections: Elections,
     tenures: Tenures,
     pre_votes: PreVotes,
-    pub(crate) faults: Faults,
-    pub(crate) acts: Acts,
+    pub faults: Faults,
+    pub acts: Acts,
     operations: Log,
     standstills: Standstills,
     /// The minimum election timeout. Shorter windows and standstills are not reported, but may still explain
@@ -71,9 +71,9 @@ pub struct Metrics {
     pub(crate) lags: Lags,
     catch_ups: CatchUps,
     /// The members as leaders had them, and from when on.
-    pub(crate) memberships: Vec<(Time, Members)>,
-    pub(crate) ledger: Ledger,
-    pub(crate) headway: Headway,
+    pub memberships: Vec<(Time, Members)>,
+    pub ledger: Ledger,
+    pub headway: Headway,
     floods: Floods,
     forgeries: Forgeries,
     /// When an altered or forged message was first accepted.
@@ -221,7 +221,7 @@ impl Metrics {
     }
 
     /// The phases under a leader, in a run with these elections that ended at `end`.
-    pub(crate) fn led_phases(&self, elections: &[Election], end: Time) -> Vec<LedPhase> {
+    pub fn led_phases(&self, elections: &[Election], end: Time) -> Vec<LedPhase> {
         let course = Disruptions {
             elections,
             standstills: &self.all_standstills(end),
@@ -293,7 +293,7 @@ impl Metrics {
     }
 
     /// The periods with several leaders in a run that ended at `end`.
-    pub(crate) fn two_leaders(&self, end: Time) -> Vec<TwoLeaders> {
+    pub fn two_leaders(&self, end: Time) -> Vec<TwoLeaders> {
         let mut overlaps = self.elections.overlaps.clone();
         if let Some(at) = self.unsettled {
             overlaps.settle(at, &self.places);
@@ -308,7 +308,7 @@ impl Metrics {
     }
 
     /// The elections, including the last instant.
-    pub(crate) fn settled(&self) -> Elections {
+    pub fn settled(&self) -> Elections {
         let mut elections = self.elections.clone();
         if let Some(at) = self.unsettled {
             elections.settle(at, &self.places);

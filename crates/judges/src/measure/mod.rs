@@ -3,9 +3,9 @@
 //! `metrics` is the observer that feeds all the others. `leadership` says what counts as a leader, and
 //! `election_record` what counts as a failover.
 
-pub(crate) mod acts;
+pub mod acts;
 pub(crate) mod adapter_hints;
-pub(crate) mod adapter_omissions;
+pub mod adapter_omissions;
 pub(crate) mod blocked_traffic;
 pub(crate) mod breakers;
 pub(crate) mod catch_ups;
@@ -15,25 +15,25 @@ pub(crate) mod counters;
 pub(crate) mod election_record;
 pub(crate) mod elections;
 mod failovers;
-pub(crate) mod fault_sources;
+pub mod fault_sources;
 pub(crate) mod faults;
 pub(crate) mod floods_and_forgeries;
-pub(crate) mod headway;
+pub mod headway;
 pub(crate) mod inboxes;
 pub(crate) mod laggards;
-pub(crate) mod lags;
+pub mod lags;
 pub(crate) mod leadership;
-pub(crate) mod ledger;
+pub mod ledger;
 pub(crate) mod metrics;
 pub(crate) mod obstacles;
-pub(crate) mod options_in_force;
+pub mod options_in_force;
 pub(crate) mod orders;
-pub(crate) mod phases;
+pub mod phases;
 mod pre_votes;
 pub(crate) mod refusal_counts;
 pub(crate) mod rounds;
-pub(crate) mod service;
-pub(crate) mod snapshot_transfer;
+pub mod service;
+pub mod snapshot_transfer;
 pub(crate) mod split_brain;
 pub(crate) mod standstills;
 pub(crate) mod statistics;

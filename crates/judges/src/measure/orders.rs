@@ -68,7 +68,7 @@ impl Order {
 
 /// Follows the orders of a run.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Orders {
+pub struct Orders {
     all: Vec<Order>,
     /// When each leader was elected.
     elected: Vec<(Time, NodeId)>,
@@ -153,7 +153,7 @@ impl Orders {
     }
 
     /// All orders, given the members over time.
-    pub(crate) fn all(&self, memberships: &[(Time, Members)]) -> Vec<Order> {
+    pub fn all(&self, memberships: &[(Time, Members)]) -> Vec<Order> {
         self.all.iter().map(|order| self.completed(*order, memberships)).collect()
     }
 

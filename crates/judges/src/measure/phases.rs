@@ -16,11 +16,11 @@ const NOTABLE_PART: u64 = 5;
 
 /// A period in which a leader served nobody.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct LedPhase {
+pub struct LedPhase {
     /// Its period, and the state of the leader.
-    pub(crate) stall: Standstill,
+    pub stall: Standstill,
     /// Whether the leader went on committing.
-    pub(crate) has_committed: bool,
+    pub has_committed: bool,
 }
 
 /// What the cluster did in a run. Both lists are in order of time.

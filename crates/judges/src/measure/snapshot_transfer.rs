@@ -43,7 +43,7 @@ impl SnapshotTransfer {
 }
 
 /// The longest time that a call between any two nodes takes, with a flush at each end.
-pub(crate) fn longest_call(plan: &Plan) -> Duration {
+pub fn longest_call(plan: &Plan) -> Duration {
     let latency = links(plan).map(|link| link.latency.max()).max().unwrap_or_default();
     let flush = plan.machines().map(|machine| machine.flush.max()).max().unwrap_or_default();
     latency.saturating_add(flush).saturating_mul(2)

@@ -8,7 +8,7 @@ use squall_core::time::Time;
 
 /// Records the periods in which nodes are [rivals](Places::is_rival).
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Rivals {
+pub struct Rivals {
     ended: Vec<Leadership>,
     /// Their `to` is not known yet.
     open: Vec<Leadership>,
@@ -27,7 +27,7 @@ impl Rivals {
     }
 
     /// All periods of a run that ended at `end`, in order of their ends.
-    pub(crate) fn all(&self, end: Time) -> Vec<Leadership> {
+    pub fn all(&self, end: Time) -> Vec<Leadership> {
         let open = self.open.iter().map(|it| Leadership { to: end, ..*it });
         self.ended.iter().copied().chain(open).filter(|it| it.from < it.to).collect()
     }

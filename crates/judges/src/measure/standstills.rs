@@ -34,7 +34,7 @@ impl Standstill {
     }
 
     /// Its beginning and its end.
-    pub(crate) fn period(&self) -> (Time, Time) {
+    pub fn period(&self) -> (Time, Time) {
         (self.from, self.to)
     }
 }
@@ -54,7 +54,7 @@ pub struct StandstillSums {
 
 impl StandstillSums {
     /// Sums up standstills that are in order of time.
-    pub(crate) fn new(all: &[Standstill]) -> Self {
+    pub fn new(all: &[Standstill]) -> Self {
         let mut sums = Self::default();
         for standstill in all {
             let length = standstill.length().nanos();

@@ -25,6 +25,6 @@ pub fn shell_word(name: &str) -> String {
 }
 
 /// Whether the nodes of a plan run a Go package, as with `--implementation go:PATH`.
-pub(crate) fn is_go_package(plan: &Plan) -> bool {
+pub fn is_go_package(plan: &Plan) -> bool {
     plan.cluster.implementation.name().starts_with("go:")
 }

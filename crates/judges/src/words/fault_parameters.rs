@@ -7,7 +7,7 @@ use squall_core::replica::Traffic;
 use squall_core::time::Duration;
 
 /// A kind of traffic, in plain words.
-pub(crate) const fn traffic(kind: Traffic) -> &'static str {
+pub const fn traffic(kind: Traffic) -> &'static str {
     match kind {
         Traffic::Votes => "votes",
         Traffic::PreVotes => "pre-votes",

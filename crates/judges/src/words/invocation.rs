@@ -33,7 +33,7 @@ impl Invocation {
     }
 
     /// That of this process; the default for callers of the library.
-    pub(crate) fn current() -> Self {
+    pub fn current() -> Self {
         OF_PROCESS.get().cloned().unwrap_or_default()
     }
 }

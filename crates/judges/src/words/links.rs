@@ -52,7 +52,7 @@ pub(crate) fn words(links: &Links, nodes: u32) -> String {
 }
 
 /// The same as the subject of a sentence, and whether that is one link.
-pub(crate) fn subject(links: &Links, nodes: u32) -> (String, bool) {
+pub fn subject(links: &Links, nodes: u32) -> (String, bool) {
     let is_one = links
         .first()
         .is_some_and(|&(from, to)| links.iter().all(|it| *it == (from, to) || *it == (to, from)));

@@ -1,8 +1,8 @@
 //! Numbers, links, faults and parameters in words.
 
-pub(crate) mod command_line;
-pub(crate) mod fault_parameters;
+pub mod command_line;
+pub mod fault_parameters;
 pub mod format;
-pub(crate) mod invocation;
-pub(crate) mod links;
+pub mod invocation;
+pub mod links;
 pub mod parameters;

@@ -13,7 +13,7 @@ use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 
 /// The name of the parameter that lists the groups of clients.
-pub(crate) const CLIENT_GROUPS: &str = "client groups";
+pub const CLIENT_GROUPS: &str = "client groups";
 
 /// The run's parameters, as pairs of a name and a text.
 pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
@@ -310,7 +310,7 @@ fn link(link: &Link) -> String {
     text
 }
 
-pub(crate) fn share(rate: Rate) -> String {
+pub fn share(rate: Rate) -> String {
     // A rate is kept in binary; a few decimals give back what was written.
     let percent = format!("{:.6}", rate.as_f64() * 100.0);
     format!("{} %", percent.trim_end_matches('0').trim_end_matches('.'))

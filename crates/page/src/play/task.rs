@@ -10,7 +10,8 @@ use squall_core::trace::{
     ActionKind, Backlog, Body, BreakerState, Loss, Observer, Outcome, Record, Rejection,
 };
 use squall_core::view::View;
-use squall_judges::report::{Report, RoundResult, Rounds};
+use squall_judges::{RoundResult, Rounds};
+use squall_report::Report;
 use std::collections::BTreeSet;
 
 /// What has to happen.

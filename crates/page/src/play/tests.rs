@@ -2,7 +2,7 @@ use super::*;
 use serde_json::{Value, json};
 use squall_core::rng::{Stream, below};
 use squall_core::trace::Record;
-use squall_fuzzer::runner::Run;
+use squall_runner::Run;
 
 const MILLISECOND: u64 = 1_000_000;
 

@@ -1,7 +1,7 @@
 //! The allowance for missed expectations in words.
 
 use squall_experiment::verdict::Allowance;
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 
 /// The option that asks for it, after a space.
 pub(super) fn allowance_option(allowance: Allowance) -> String {

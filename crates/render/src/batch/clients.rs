@@ -6,7 +6,7 @@ use crate::text::{WITHOUT_SERVICE, group_name};
 use crate::times::short_ns;
 use serde::Serialize;
 use squall_experiment::batch::clients::{Group, Groups, Lost};
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 
 /// A group or the worst single client in the JSON summary.
 #[derive(Serialize)]

@@ -21,7 +21,8 @@ use squall_experiment::batch::shares::{MetDespiteOutage, Share, Shares, Standsti
 use squall_experiment::batch::{Batch, CauseSum};
 use squall_experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
 use squall_experiment::verdict::Allowance;
-use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, Summary};
+use squall_judges::{Cause, RunVerdict, Summary};
+use squall_report::{Effect, Interruption};
 use std::collections::BTreeMap;
 
 /// The summary as a JSON document.

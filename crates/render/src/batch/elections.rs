@@ -10,7 +10,7 @@ use squall_core::statistics::mean;
 use squall_experiment::ElectionCounts;
 use squall_experiment::batch::elections::Elections;
 use squall_experiment::batch::periods::Periods;
-use squall_judges::report::Summary;
+use squall_judges::Summary;
 
 const COLD_STARTS: &str = "Cold starts";
 const FAILOVERS: &str = "Failovers";

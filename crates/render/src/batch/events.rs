@@ -11,8 +11,8 @@ use squall_experiment::batch::downtime::DowntimeCause;
 use squall_experiment::batch::{Batch, LISTED};
 use squall_experiment::metric::BUSY;
 use squall_experiment::verdict::SafetyVerdict;
-use squall_judges::report::Cause;
-use squall_judges::report::format::{counted, percent};
+use squall_judges::Cause;
+use squall_judges::format::{counted, percent};
 
 /// Number of causes that are named for the downtime, and for the time without a leader.
 const CAUSES: usize = 2;

@@ -3,8 +3,8 @@
 use crate::page::{BAD, Page};
 use anstyle::Style;
 use squall_experiment::batch::failures::{FailureGroup, FailureGroups};
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::{count, counted};
+use squall_judges::RunVerdict;
+use squall_judges::format::{count, counted};
 
 /// Shows at most `most` ways, each with its replay. `whose` follows the number of runs.
 pub(super) fn show_failure_groups(groups: &FailureGroups, whose: &str, most: usize, page: &mut Page<'_>) {

@@ -26,8 +26,8 @@ use super::text::verdict_style;
 use squall_experiment::batch::Figures;
 use squall_experiment::batch::shares::Share;
 use squall_experiment::verdict::Total;
-use squall_judges::report::format::count;
-use squall_judges::report::with_other;
+use squall_judges::format::count;
+use squall_judges::with_other;
 
 /// The last lines of the output.
 pub fn total_text(total: &Total, form: &Form<'_>) -> String {

@@ -4,8 +4,8 @@ use crate::page::{Block, Form, ODD, Page};
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::plan::{Implementation, Plan};
-use squall_judges::report::format::{counted, wrap};
-use squall_judges::report::with_other;
+use squall_judges::format::{counted, wrap};
+use squall_judges::with_other;
 use squall_language::adapters;
 use std::fmt;
 

@@ -15,7 +15,7 @@ use squall_experiment::metric::{
     THROUGHPUT, TIME_WITH_SERVICE, WORST_GROUP,
 };
 use squall_experiment::verdict::{Caveat, MainHarm, main_harm};
-use squall_judges::report::{RunVerdict, arguments_for, option_for, program_for};
+use squall_judges::{RunVerdict, arguments_for, option_for, program_for};
 
 /// The metrics of the table, the most telling first.
 const SHOWN: [Metric; 10] = [

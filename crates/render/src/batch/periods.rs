@@ -7,7 +7,7 @@ use crate::strip::bar;
 use crate::times::{short_mean, short_ns};
 use squall_core::statistics::{Missing, has_percentile, percentile};
 use squall_experiment::batch::periods::{PERCENTILES, Periods};
-use squall_judges::report::format::count;
+use squall_judges::format::count;
 
 /// The limits to the bars of a histogram.
 const FEWEST_BINS: usize = 5;

@@ -2,7 +2,7 @@
 
 use squall_core::property::Property;
 use squall_experiment::batch::shares::{MetDespiteOutage, Share, Waived};
-use squall_judges::report::format::{count, counted, percent};
+use squall_judges::format::{count, counted, percent};
 
 pub(super) fn share_text(share: Share) -> String {
     share.float().map_or("-".into(), percent)

@@ -20,8 +20,9 @@ use squall_experiment::batch::{Batch, CauseSum, Figures, LISTED};
 use squall_experiment::metric::WASTE;
 use squall_experiment::verdict::FailureRate;
 use squall_experiment::{Metric, Wish};
-use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{Cause, Report, arguments_for, option_for, program_for, with_other};
+use squall_judges::format::{at_most, count, counted, percent, wrap};
+use squall_judges::{Cause, arguments_for, option_for, program_for, with_other};
+use squall_report::Report;
 use std::ops::Range;
 
 /// The terms in the table of elections that the report of one run lacks.

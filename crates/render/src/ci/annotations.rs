@@ -5,7 +5,7 @@ use crate::page::Block;
 use crate::problems::Position;
 use anyhow::Context;
 use squall_experiment::batch::Figures;
-use squall_judges::report::with_other;
+use squall_judges::with_other;
 use squall_language::scenario::{Errors, Problem, Warning};
 use std::borrow::Cow;
 use std::cell::Cell;

@@ -3,7 +3,7 @@
 use super::{MOST_MEMBERS, history, moment, standing};
 use crate::page::{Block, FAINT, Page, TITLE};
 use anstyle::Style;
-use squall_judges::report::format::{count, counted, wrap};
+use squall_judges::format::{count, counted, wrap};
 use squall_logs::{Bound, Cause, Certainty, Cluster, Complaint, Evidence, Finding, Member, Span};
 
 /// Maximum width of a quoted line, with its indent.

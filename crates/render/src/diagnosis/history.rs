@@ -4,7 +4,7 @@ use super::moment;
 use super::timeline::{Shows, lanes};
 use crate::page::{FAINT, Grid, Page};
 use squall_core::collections::SharedSort;
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 use squall_logs::{Bound, Cause, Cluster, Explanation, Span, Time};
 
 /// A period in which clients could not write, with or without a leader.

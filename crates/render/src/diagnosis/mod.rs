@@ -13,7 +13,7 @@ pub use nothing::nothing_found;
 
 use super::page::{FAINT, Grid, Page};
 use squall_core::collections::SharedSort;
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 use squall_logs::{Cluster, Diagnosis, File, Origin, Time};
 
 /// Maximum number of rows of a list in a terminal, and in a page.

@@ -1,6 +1,6 @@
 //! The message for files that have nothing to diagnose.
 
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_logs::Diagnosis;
 
 /// Why there is no report, and what to give instead.

@@ -3,7 +3,7 @@
 use super::{MOST_MEMBERS, moment};
 use crate::page::{BAD, GOOD, Grid, ODD, Page};
 use anstyle::Style;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_logs::{Cluster, Member, State};
 
 pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {

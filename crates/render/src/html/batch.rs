@@ -11,7 +11,7 @@ use crate::times::short_ns;
 use crate::verdict_words;
 use maud::{Html, html};
 use squall_experiment::batch::Batch;
-use squall_judges::report::format::count;
+use squall_judges::format::count;
 
 /// The summary as a self-contained page. `kind` names kinds of message.
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {

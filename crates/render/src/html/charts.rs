@@ -8,8 +8,8 @@ use crate::over_time;
 use crate::times::short_ns;
 use maud::{Html, html};
 use squall_core::statistics::median;
-use squall_judges::report::Report;
-use squall_judges::report::format::{count, counted, short};
+use squall_judges::format::{count, counted, short};
+use squall_report::Report;
 
 /// A distribution needs this many periods.
 const LEAST: usize = 2;

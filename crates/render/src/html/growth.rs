@@ -5,7 +5,7 @@ use super::frame::{Axis, Drawing, LEFT, n, stack, step};
 use super::tables::table;
 use crate::page::Grid;
 use maud::{Html, html};
-use squall_judges::report::format::count;
+use squall_judges::format::count;
 
 /// Maximum number of rows in the table.
 const LISTED: usize = 40;

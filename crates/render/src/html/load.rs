@@ -5,7 +5,7 @@ use super::frame::{Axis, Drawing, Frame, area_symbol, label, line_symbol, n, sta
 use super::scatter::Scale;
 use crate::load::{Load, Point, Side, Spread, name_of_faults};
 use maud::{Html, html};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// The bottom of the plot of the load, and of that of the latency.
 const LOAD_BOTTOM: f64 = 130.0;

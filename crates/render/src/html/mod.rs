@@ -27,7 +27,8 @@ pub use outages::{Service, outage_chart};
 pub(crate) use plot::{Line, Plot, Point};
 pub use scatter::{Dot, Look, scatter};
 use squall_core::plan::Implementation;
-use squall_judges::report::{Report, RunVerdict, with_other};
+use squall_judges::{RunVerdict, with_other};
+use squall_report::Report;
 pub use tables::{blocks, code, headed, table};
 
 /// The style sheet of pages.

@@ -11,7 +11,7 @@ use crate::times::short_ns;
 use maud::html;
 use squall_core::time::Time;
 use squall_experiment::batch::course::period_of;
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// Height of a lane, and of the bars in it.
 const LANE: f64 = 20.0;

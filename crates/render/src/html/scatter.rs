@@ -5,7 +5,7 @@ use super::frame::{Drawing, Frame, LEFT, line_symbol, n, stack, wide};
 use maud::{Html, html};
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
-use squall_judges::report::format::count;
+use squall_judges::format::count;
 
 /// Top and bottom of the plot, and the y coordinate of a rate of 0.
 const TOP: f64 = 24.0;

@@ -8,8 +8,9 @@ use maud::{Html, html};
 use squall_core::collections::SharedSort;
 use squall_core::replica::Role;
 use squall_core::time::Time;
-use squall_judges::report::format::{counted, moment, short};
-use squall_judges::report::{Election, FaultSpan, Lane, Report, State, Stretch, Timelines};
+use squall_judges::format::{counted, moment, short};
+use squall_judges::{Election, FaultSpan, Lane, State, Stretch, Timelines};
+use squall_report::Report;
 
 /// Height of a lane, of the bars in it, and of a row of labels.
 const LANE: f64 = 26.0;

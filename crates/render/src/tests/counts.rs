@@ -3,7 +3,7 @@
 use super::*;
 use squall_core::ids::{CallId, ClientId};
 use squall_core::trace::{FIRST_CLIENT_KIND, Forgery};
-use squall_judges::report::Flooded;
+use squall_judges::Flooded;
 
 #[test]
 fn clients_are_unserved_from_the_first_operation_after_a_success() {

@@ -4,7 +4,7 @@ use super::super::{figures, html, markdown};
 use super::*;
 use crate::links::Links;
 use crate::markup::{is_well_formed, stands_alone};
-use squall_judges::report::{Timeline, Timelines};
+use squall_judges::{Timeline, Timelines};
 
 fn name(kind: u8) -> String {
     format!("kind {kind}")
@@ -84,8 +84,8 @@ fn names_mean_nothing_to_the_forms() {
 }
 
 /// `number` faults of this name, one after the other.
-fn much_hit(name: &str, source: FaultSource, number: u64) -> Vec<squall_judges::report::FaultSpan> {
-    let one = squall_judges::report::FaultSpan {
+fn much_hit(name: &str, source: FaultSource, number: u64) -> Vec<squall_judges::FaultSpan> {
+    let one = squall_judges::FaultSpan {
         name: name.into(),
         source,
         flapping: None,
@@ -101,7 +101,7 @@ fn much_hit(name: &str, source: FaultSource, number: u64) -> Vec<squall_judges::
     };
     let at = |at: u64| Some(at * 10_000);
     (0..number)
-        .map(|it| squall_judges::report::FaultSpan { from_ns: at(it), to_ns: at(it + 1), ..one.clone() })
+        .map(|it| squall_judges::FaultSpan { from_ns: at(it), to_ns: at(it + 1), ..one.clone() })
         .collect()
 }
 
@@ -153,7 +153,7 @@ fn all_forms_show_the_same_figures() {
         assert!(plain.lines().any(|line| line.contains(name) && line.contains(value)));
     }
     for election in &report.elections {
-        let vacant = squall_judges::report::format::short(election.vacant);
+        let vacant = squall_judges::format::short(election.vacant);
         assert!(page.contains(&format!("class=\"number\">{vacant}</td>")) && plain.contains(&vacant));
     }
     for check in &report.checks {

@@ -3,8 +3,8 @@
 use crate::page::{FAINT, Grid, Page};
 use crate::times::short_ns;
 use squall_core::time::Time;
-use squall_judges::report::Report;
-use squall_judges::report::format::{count, moment};
+use squall_judges::format::{count, moment};
+use squall_report::Report;
 
 /// Maximum number of rows.
 const ROWS: usize = 12;

@@ -17,11 +17,11 @@ use squall_core::plan::Implementation;
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Record};
 use squall_experiment::batch::course::period_of;
-use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
-use squall_judges::report::{
-    DATA_SAFETY, FaultSpan, GroupService, Judgement, Lag, Leadership, NOTICEABLE_WAIT, Report, RunVerdict,
-    with_other,
+use squall_judges::format::{count, counted, folded, moment, short, wrap};
+use squall_judges::{
+    DATA_SAFETY, FaultSpan, GroupService, Judgement, Leadership, NOTICEABLE_WAIT, RunVerdict, with_other,
 };
+use squall_report::{Lag, Report};
 
 /// How many outages, faults, lagging members, broken rules and records are shown.
 const OUTAGES: usize = 6;

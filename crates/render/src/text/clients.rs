@@ -3,8 +3,9 @@
 use crate::page::{BAD, Block, FAINT, Grid, Page};
 use crate::times::short_ns;
 use squall_experiment::is_slower_than_outages;
-use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
-use squall_judges::report::{GroupService, NOTICEABLE_WAIT, PATIENCE, Report, ServiceFigures};
+use squall_judges::format::{count, counted, moment, percent, short, wrap};
+use squall_judges::{GroupService, NOTICEABLE_WAIT, PATIENCE, ServiceFigures};
+use squall_report::Report;
 
 /// Maximum number of single clients in the table.
 const SINGLES: usize = 5;

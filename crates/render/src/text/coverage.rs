@@ -1,8 +1,8 @@
 //! The table of coverage.
 
 use crate::page::{FAINT, Grid, Page};
-use squall_judges::report::format::{count, counted, wrap};
-use squall_judges::report::{Group, Point, Reached};
+use squall_judges::format::{count, counted, wrap};
+use squall_judges::{Group, Point, Reached};
 
 impl Page<'_> {
     /// Number of points reached in each group, and those never reached.

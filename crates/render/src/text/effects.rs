@@ -3,8 +3,8 @@
 use super::{SPANS, first_three};
 use crate::page::{Block, Grid, Page, labelled};
 use anstyle::Style;
-use squall_judges::report::format::wrap;
-use squall_judges::report::{Effect, Report};
+use squall_judges::format::wrap;
+use squall_report::{Effect, Report};
 
 /// Maximum number of reasons for idleness beside the verdict.
 const REASONS: usize = 4;

@@ -6,8 +6,9 @@ use anstyle::Style;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Event, Expectation};
 use squall_core::time::Time;
-use squall_judges::report::format::{count, moment, wrap};
-use squall_judges::report::{Expected, Judgement, Report};
+use squall_judges::format::{count, moment, wrap};
+use squall_judges::{Expected, Judgement};
+use squall_report::Report;
 
 /// Width of the column of expectations, in narrow and wide terminals.
 const TEXT: (usize, usize) = (34, 54);

@@ -4,8 +4,9 @@ use super::SPANS;
 use crate::page::{FAINT, Grid, Page, WIDE};
 use squall_core::time::Time;
 use squall_core::trace::ActionKind;
-use squall_judges::report::format::{counted, moment, wrap};
-use squall_judges::report::{FaultSpan, Report};
+use squall_judges::FaultSpan;
+use squall_judges::format::{counted, moment, wrap};
+use squall_report::Report;
 use std::collections::BTreeMap;
 
 /// Maximum widths of columns, in narrow and wide terminals. Only narrow ones shorten names.

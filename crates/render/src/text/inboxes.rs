@@ -5,8 +5,8 @@ use crate::times::short_ns;
 use anstyle::Style;
 use squall_core::ids::NodeId;
 use squall_experiment::metric::WHOLE;
-use squall_judges::report::Report;
-use squall_judges::report::format::count;
+use squall_judges::format::count;
+use squall_report::Report;
 
 impl Page<'_> {
     /// The queue at each node, if processing messages takes time.

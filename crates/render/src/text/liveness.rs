@@ -2,7 +2,7 @@
 
 use crate::page::{Block, Page};
 use anstyle::Style;
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// The note for a terminal; `runs` says which runs are meant, if not all. What to do about it follows the
 /// reason after a semicolon, and gets a line of its own.

@@ -5,8 +5,9 @@ use crate::page::{FAINT, Grid, Page};
 use crate::times::longest;
 use squall_core::time::{Duration, Time};
 use squall_experiment::batch::downtime::parts_of;
-use squall_judges::report::format::{count, counted, moment, short, wrap};
-use squall_judges::report::{ClientOutage, Outage, Report, SlowPeriod, Window};
+use squall_judges::format::{count, counted, moment, short, wrap};
+use squall_judges::{ClientOutage, Window};
+use squall_report::{Outage, Report, SlowPeriod};
 
 /// The phases with or without a leader are named only if they took one part in this many of their outage.
 const NOTABLE_PART: u64 = 20;

@@ -2,8 +2,8 @@
 
 use crate::page::{Block, Page, TITLE};
 use anstyle::Style;
-use squall_judges::report::Report;
 use squall_language::adapters::command_in;
+use squall_report::Report;
 
 const SYNC_IS_NEEDED: &str = "A write is durable only after `sync`. If the library stores nothing, its \
                               adapter still has to call `sync` after each write.";

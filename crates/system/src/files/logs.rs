@@ -1,9 +1,9 @@
 //! Finds and reads the log files of a real cluster.
 
 use squall_core::collections::SharedSort;
-use squall_fuzzer::runner::is_standard_input;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_logs::{Logs, Unreadable, printable};
+use squall_runner::is_standard_input;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 

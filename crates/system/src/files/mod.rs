@@ -12,7 +12,7 @@ pub mod uses;
 
 use anyhow::Context;
 use squall_core::collections::SharedSort;
-use squall_fuzzer::runner::{FileError, abandoning_when, error, in_order};
+use squall_runner::{FileError, abandoning_when, error, in_order};
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};

@@ -3,7 +3,7 @@
 use super::NewFile;
 use super::seal::sealed_document;
 use anyhow::Context;
-use squall_fuzzer::runner::FileError;
+use squall_runner::FileError;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 

@@ -2,7 +2,7 @@
 
 use super::seal::{sealed_document, sealed_report};
 use super::{NewFile, plain};
-use squall_fuzzer::runner::FileError;
+use squall_runner::FileError;
 use std::io::Write;
 use std::path::Path;
 

@@ -7,10 +7,11 @@ use anyhow::Context;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::{Excerpt, Focus, Focused, Observer, Record, Stretch};
-use squall_fuzzer::runner::{self, FileError, Run};
-use squall_judges::report::format::count;
-use squall_judges::report::{Judges, Report};
+use squall_judges::Judges;
+use squall_judges::format::count;
 use squall_language::adapters;
+use squall_report::Report;
+use squall_runner::{FileError, Run};
 use squall_traces::{ChromeTrace, HistoryLines, JsonLines, ShiViz, TextLines, TraceWriter};
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -45,10 +46,10 @@ impl Format {
     /// The writer of this format.
     fn make(self) -> Box<dyn squall_traces::Format> {
         match self {
-            Self::Jsonl => Box::new(JsonLines::new(runner::kind_name)),
-            Self::Text | Self::Printed => Box::new(TextLines::new(runner::kind_name)),
-            Self::Chrome => Box::new(ChromeTrace::new(runner::kind_name)),
-            Self::Shiviz => Box::new(ShiViz::new(runner::kind_name)),
+            Self::Jsonl => Box::new(JsonLines::new(squall_runner::kind_name)),
+            Self::Text | Self::Printed => Box::new(TextLines::new(squall_runner::kind_name)),
+            Self::Chrome => Box::new(ChromeTrace::new(squall_runner::kind_name)),
+            Self::Shiviz => Box::new(ShiViz::new(squall_runner::kind_name)),
         }
     }
 }

@@ -8,8 +8,8 @@
 use super::claim::Claim;
 use super::kinds::Kind;
 use super::{is_stream, plain, withdraw, writable_folder};
-use squall_fuzzer::runner::{self, FileError, TextError, error, is_standard_input};
 use squall_language::scenario;
+use squall_runner::{FileError, TextError, error, is_standard_input};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Metadata};
@@ -86,7 +86,7 @@ impl Files {
         }
 
         self.reads(path)?;
-        let text: Arc<str> = runner::read_text(path, limit, what)?.into();
+        let text: Arc<str> = squall_runner::read_text(path, limit, what)?.into();
         if !path.is_file() {
             HAS_READ_PIPE.store(true, Ordering::SeqCst);
         }

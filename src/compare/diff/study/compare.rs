@@ -8,7 +8,7 @@ use squall_experiment::metric::{
     COLD_START, DOWNTIME, LONGEST_LEADERLESS, LONGEST_OUTAGE, MEAN_WAIT, TIME_WITH_SERVICE, WHOLE,
 };
 use squall_experiment::{Change, FEWEST, Metric, Pairs, Ruling, Values, Wish};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -5,7 +5,7 @@ use crate::compare::diff::text::show_parameters_changed;
 use crate::compare::diff::values::{LEGEND, change_by, points, ruling_word, signed, value_cells};
 use crate::compare::study::{Kind, shown};
 use squall_experiment::{FEWEST, Ruling};
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 use squall_render::page::{FAINT, Grid, ODD, Page};
 
 impl OfStudy {

@@ -10,7 +10,7 @@ use super::{Difference, Gate, SavedTable, run_as_written};
 use serde::Serialize;
 use squall_experiment::Runner;
 use squall_failure_modes::{ClusterUnderTest, Excuses, Revision, Row, RowId, Table};
-use squall_judges::report::shell_word;
+use squall_judges::shell_word;
 
 /// A table that the user's scenario can be compared with.
 pub(crate) struct TableBaseline {

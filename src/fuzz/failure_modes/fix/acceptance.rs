@@ -3,7 +3,7 @@
 use crate::fuzz::failure_modes::Difference;
 use squall_experiment::Ruling;
 use squall_failure_modes::{Demand, Row, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// What a plan has achieved on fresh seeds and in its table.
 #[derive(Clone, Copy)]

@@ -13,8 +13,8 @@ use squall_explain::remedy::propose::suspects::usual_faults;
 use squall_explain::remedy::propose::validity::objection;
 use squall_explain::remedy::{Measure, Remedy};
 use squall_failure_modes::{ClusterUnderTest, Row};
-use squall_fuzzer::runner::Run;
 use squall_language::scenario::{self, Edit};
+use squall_runner::Run;
 
 /// The settings in which the plan of a remedy differs from the plan that it was proposed for, or edits of
 /// text.

@@ -8,7 +8,7 @@ use super::gain::Aim;
 use crate::fuzz::failure_modes::Difference;
 use squall_explain::remedy::propose::measures::Precedence;
 use squall_failure_modes::{Demand, Row};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// One step looks at this many failing rows, the worst first.
 const ROWS_OF_STEP: usize = 6;

@@ -3,7 +3,7 @@
 use squall_experiment::{Figure, Trial, Trials};
 use squall_explain::remedy::search::goal::fails_less;
 use squall_failure_modes::{ClusterUnderTest, Demand, Row, ServiceGrade};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
 pub(super) const RUNS_OF_PROOF: u64 = 320;

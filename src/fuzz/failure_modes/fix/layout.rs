@@ -7,7 +7,7 @@ use squall_explain::remedy::cost::{Burden, Cost};
 use squall_explain::remedy::propose::placement::without_witnesses;
 use squall_explain::remedy::{Measure, Remedy};
 use squall_failure_modes::{ClusterUnderTest, Excuses, fails_by_layout};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_language::scenario;
 
 /// A changed cluster, and the changes that lead to it.

@@ -47,7 +47,7 @@ use squall_explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS,
 use squall_failure_modes::{
     ClusterUnderTest, Excuses, Row, RowId, Table, shows_weakness, usual_runs, verdict_of_table,
 };
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use stable_limit::StableLimit;
 use tested::{TestedVariant, unchanged_rows};
 

@@ -5,7 +5,7 @@
 use squall_core::time::Time;
 use squall_experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_failure_modes::{ClusterUnderTest, Row, Schedule, judge_drawn};
-use squall_judges::report::{NOTICEABLE_WAIT, RunVerdict};
+use squall_judges::{NOTICEABLE_WAIT, RunVerdict};
 use squall_system::progress::Progress;
 use std::cell::Cell;
 use std::ops::Range;

@@ -21,7 +21,7 @@ use squall_explain::remedy::propose::measures::Kind;
 use squall_explain::remedy::propose::options_and_timers::single_changes;
 use squall_explain::remedy::{FRESH_SEEDS, Remedy, Setting};
 use squall_failure_modes::{ClusterUnderTest, Row, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 const MOST_STEPS: usize = 8;
 

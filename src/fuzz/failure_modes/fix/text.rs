@@ -8,8 +8,8 @@ use anstyle::Style;
 use similar::TextDiff;
 use squall_core::statistics::mean;
 use squall_failure_modes::{Figure, Row, RowId};
-use squall_judges::report::format::counted;
-use squall_judges::report::{RunVerdict, shell_word};
+use squall_judges::format::counted;
+use squall_judges::{RunVerdict, shell_word};
 use squall_render::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, listed};
 
 impl Planning {

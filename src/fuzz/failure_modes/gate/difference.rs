@@ -7,7 +7,7 @@ use crate::fuzz::failure_modes::SavedTable;
 use serde::Serialize;
 use squall_experiment::Ruling;
 use squall_failure_modes::{ClusterUnderTest, Revision, Row, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// One regression settles the verdict, so only this many rows get the runs to confirm theirs.
 const CONFIRMED_ROWS: usize = 4;

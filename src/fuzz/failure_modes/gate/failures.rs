@@ -3,7 +3,7 @@
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use squall_experiment::Samples;
 use squall_failure_modes::{Demand, Revision, Row};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// The share of failed runs has to double, or to rise by this much.
 const MATERIAL_RISE: f64 = 0.15;

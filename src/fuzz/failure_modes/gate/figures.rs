@@ -3,7 +3,7 @@
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use squall_experiment::Samples;
 use squall_failure_modes::{Figure, Measurement, Revision, Row, ServiceGrade};
-use squall_judges::report::PATIENCE;
+use squall_judges::PATIENCE;
 
 /// The probability that luck makes one test find one figure of one row clearly worse. A table has hundreds of
 /// figures, but few of them vary enough for a material change.

@@ -2,7 +2,7 @@
 //! written, a round is that seed.
 
 use squall_failure_modes::{ClusterUnderTest, Row, RowId};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 use std::collections::BTreeSet;
 
 /// Each row gets at least this many rounds. Fewer could not show a clear change of a figure.

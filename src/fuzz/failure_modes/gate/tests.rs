@@ -11,7 +11,7 @@ use serde_json::json;
 use squall_experiment::Ruling::{self, Better, NoneShown, Same, TooFew, Worse};
 use squall_experiment::guarantees::Guarantee;
 use squall_failure_modes::{Demand, Excuses, LayoutLoss, Revision, Row};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 const MS: u64 = 1_000_000;
 const PERCENT: u64 = 10_000_000;

@@ -10,7 +10,7 @@ use anstyle::Style;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 use squall_experiment::Ruling;
 use squall_failure_modes::{Figure, LayoutLoss, clients_label};
-use squall_judges::report::format::{count, counted, percent};
+use squall_judges::format::{count, counted, percent};
 use squall_render::comparison::guarantee_risk;
 use squall_render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use std::fmt;

@@ -5,7 +5,7 @@ use super::figures::{Badge, availability, how_often, leniency, sentence};
 use super::worst_runs::WorstRun;
 use maud::{Html, html};
 use squall_failure_modes::{Row, ServiceGrade};
-use squall_judges::report::{option_for, program_for, shell_word};
+use squall_judges::{option_for, program_for, shell_word};
 use squall_render::html::{code, outage_chart};
 
 pub(super) struct Card<'a> {

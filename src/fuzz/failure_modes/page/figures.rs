@@ -5,8 +5,8 @@ use crate::fuzz::failure_modes::notes::long_time;
 use crate::fuzz::failure_modes::text::time;
 use maud::{Html, html};
 use squall_failure_modes::{Excuse, Row, RowStatus, ServiceGrade};
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::{count, counted, percent};
+use squall_judges::RunVerdict;
+use squall_judges::format::{count, counted, percent};
 
 /// The result of a row, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,8 +7,9 @@ use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_core::trace::ActionKind;
 use squall_failure_modes::ClusterUnderTest;
-use squall_judges::report::format::counted;
-use squall_judges::report::{FaultSpan, Report};
+use squall_judges::FaultSpan;
+use squall_judges::format::counted;
+use squall_report::Report;
 use std::f64::consts::TAU;
 
 /// The nodes stand on an ellipse around (0, 0), with these radii.
@@ -195,7 +196,7 @@ impl Sketch<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_fuzzer::runner::Run;
+    use squall_runner::Run;
 
     #[test]
     fn a_newcomer_is_drawn_also_if_it_leads() {

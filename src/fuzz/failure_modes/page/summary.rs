@@ -5,8 +5,8 @@ use super::figures::{Badge, how_often, sentence};
 use crate::fuzz::failure_modes::notes::is_counted;
 use maud::{Html, html};
 use squall_failure_modes::{Row, ServiceGrade};
-use squall_judges::report::RunVerdict;
-use squall_judges::report::format::percent;
+use squall_judges::RunVerdict;
+use squall_judges::format::percent;
 
 /// Further rows are only named or counted, so that the plan stays near the top.
 const MOST_DESCRIBED: usize = 6;

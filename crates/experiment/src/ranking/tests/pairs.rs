@@ -8,7 +8,7 @@ use crate::{Comparison, ElectionCounts, ElectionFigures, ServiceTimes, Trial, Tr
 use squall_core::plan::{Expectation, Property};
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// The figures that each run of a variant has, with times in milliseconds.
 #[derive(Clone, Copy)]

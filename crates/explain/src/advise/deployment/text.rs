@@ -14,7 +14,7 @@ use crate::remedy::timers::fragility::STALL_TRIALS_PER_SEED;
 use crate::remedy::timers::stalls;
 use anstyle::Style;
 use squall_core::plan::System;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 use squall_render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use squall_render::times::short_ns;
 use squall_render::{html, markdown};

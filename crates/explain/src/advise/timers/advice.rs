@@ -18,7 +18,7 @@ use squall_core::plan::Plan;
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
 use squall_experiment::{Comparison, Failures, Yardstick};
-use squall_judges::report::Summary;
+use squall_judges::Summary;
 
 /// An hour, in nanoseconds.
 const HOUR: f64 = 3.6e12;

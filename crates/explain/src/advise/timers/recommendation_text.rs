@@ -4,7 +4,7 @@ use crate::advise::{Advice, Means, Recommendation};
 use anstyle::Style;
 use squall_experiment::Yardstick;
 use squall_experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, ELECTIONS, LEADERLESS};
-use squall_judges::report::format::{counted, percent};
+use squall_judges::format::{counted, percent};
 use squall_render::page::{FAINT, GOOD, Grid, ODD, Page};
 use squall_render::times::short_mean;
 

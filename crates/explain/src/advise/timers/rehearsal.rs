@@ -4,7 +4,7 @@ use crate::remedy::Setting;
 use serde::Serialize;
 use squall_experiment::metric::{DOWNTIME, LEADER_CHANGES, LEADERLESS};
 use squall_experiment::{Metric, SIDE_EFFECT_ERROR, Trials};
-use squall_judges::report::RunVerdict;
+use squall_judges::RunVerdict;
 
 /// The results of a setting in the whole scenario, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use crate::remedy::timers::costs::rate;
 use crate::remedy::timers::stalls;
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, Interval};
-use squall_judges::report::format::{count, counted, short};
+use squall_judges::format::{count, counted, short};
 use squall_render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
 use squall_render::times::{short_mean, short_ns};
 use squall_render::{html, markdown};

@@ -18,7 +18,7 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, ClientGroup, Clients, End, Fault, GroupName, Plan, Target};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, FaultSource, Setting};
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// Only this many suspects are acted on, those that did most harm. Each proposal costs runs.
 const MOST_SUSPECTS: usize = 3;

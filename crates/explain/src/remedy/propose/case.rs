@@ -11,7 +11,8 @@ use squall_core::plan::{Action, End, Fault, Plan, Start};
 use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
-use squall_judges::report::{FaultSpan, Report};
+use squall_judges::FaultSpan;
+use squall_report::Report;
 
 /// The time that an operator needs to notice a fault and to act on it.
 pub(super) const REACTION: Duration = Duration::from_secs(1);

@@ -7,7 +7,7 @@ use crate::remedy::cost::{Burden, Cost};
 use squall_core::plan::{Clients, Expectation, Plan, Sessions};
 use squall_core::time::Duration;
 use squall_core::trace::Setting;
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// More patient clients wait this many times as long.
 const MORE_PATIENCE: u64 = 4;

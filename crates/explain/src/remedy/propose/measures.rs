@@ -20,7 +20,8 @@ use crate::remedy::Setting;
 use crate::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_judges::report::{FaultSpan, Report, RunVerdict};
+use squall_judges::{FaultSpan, RunVerdict};
+use squall_report::Report;
 
 /// The name and the cost of the remedy for `vote_ignores_logs`.
 pub const LOG_CHECK: (&str, &str) =

@@ -11,7 +11,7 @@ use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Plan, System, Target};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::FaultSpan;
+use squall_judges::FaultSpan;
 
 /// With fewer voters, those that are left when one is stopped are no quorum, and can't change the members.
 const FEWEST_VOTERS_TO_TAKE_ONE_OUT: u32 = 3;

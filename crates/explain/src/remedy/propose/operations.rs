@@ -15,7 +15,7 @@ use squall_core::plan::{
 };
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// A shorter grace period would only wait for a somewhat longer restart or outage.
 const LEAST_GRACE: Duration = Duration::from_secs(300);

@@ -13,7 +13,7 @@ use squall_core::plan::{Breaker, Budget, Clients, Lanes, Plan, WhenFull};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
 use squall_core::trace::{Channel, Setting};
-use squall_judges::report::{Blame, Report};
+use squall_report::{Blame, Report};
 use std::num::NonZeroU32;
 
 /// Retries add notably to the load from one for this many operations on. The proposed budget allows as many.

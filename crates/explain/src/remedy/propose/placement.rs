@@ -10,7 +10,7 @@ use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Plan, Target};
 use squall_core::time::Duration;
-use squall_judges::report::Report;
+use squall_report::Report;
 
 pub(super) fn propose(plan: &Plan, report: &Report, proposals: &mut Proposals<'_>) {
     move_leader(plan, report, proposals);

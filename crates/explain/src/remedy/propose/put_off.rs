@@ -14,7 +14,8 @@ use super::suspects::Suspects;
 use crate::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{FaultSpan, Report};
+use squall_judges::FaultSpan;
+use squall_report::Report;
 
 /// A blamed fault that an operator should have waited for.
 struct Trouble<'a> {

@@ -16,7 +16,8 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::{End, Plan};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, FaultSource, Hindered};
-use squall_judges::report::{FaultSpan, Report};
+use squall_judges::FaultSpan;
+use squall_report::Report;
 
 /// Proposes one repair for each kind of blamed fault.
 pub(super) fn propose(plan: &Plan, report: &Report, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {

@@ -5,7 +5,8 @@ use super::proposals::Proposals;
 use crate::remedy::cost::{Burden, Cost};
 use squall_core::plan::{Integrity, Sessions};
 use squall_core::replica::ReadBy;
-use squall_judges::report::{Judgement, Report, RunVerdict};
+use squall_judges::{Judgement, RunVerdict};
+use squall_report::Report;
 
 /// Proposes each safeguard that the plan lacks.
 pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {

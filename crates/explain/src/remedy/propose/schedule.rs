@@ -12,7 +12,7 @@ use crate::remedy::cost::{Burden, Cost};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Fault, Hits, Plan, Target};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// Only this many pairs of steps are tried in the other order. Each proposal costs runs.
 const MOST_SWAPS: usize = 3;

@@ -4,8 +4,9 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::{End, Expectation, Fault, Milestone, Moment, Plan, Span, Start};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_judges::report::format::counted;
-use squall_judges::report::{FaultSpan, Report};
+use squall_judges::FaultSpan;
+use squall_judges::format::counted;
+use squall_report::Report;
 
 /// A scripted step of the operator, as it happened in the run.
 #[derive(Clone, Copy)]

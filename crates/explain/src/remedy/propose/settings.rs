@@ -16,7 +16,7 @@ use squall_core::replica::Flow;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_core::trace::{Channel, Setting};
-use squall_judges::report::Report;
+use squall_report::Report;
 use std::num::{NonZeroU32, NonZeroU64};
 
 /// A limit is raised by this factor, which is large enough to show whether the limit matters.

@@ -11,8 +11,9 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_experiment::{Trial, run_variant, trial_of_variant};
-use squall_fuzzer::runner::Run;
-use squall_judges::report::{Inquiries, Judges, Livelock, Report};
+use squall_judges::{Judges, Livelock};
+use squall_report::{Inquiries, Report};
+use squall_runner::Run;
 use std::num::NonZeroU64;
 use std::sync::OnceLock;
 

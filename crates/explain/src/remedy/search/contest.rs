@@ -87,7 +87,7 @@ pub(crate) fn is_advisable(trials: &Trials, present: &Trials, changes: usize) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_judges::report::RunVerdict;
+    use squall_judges::RunVerdict;
     use squall_language::scenario;
 
     /// Twenty runs with about this downtime, each with the same other figures.

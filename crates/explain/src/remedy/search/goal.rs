@@ -7,7 +7,8 @@ use crate::remedy::propose::suspects::{clients_suffer, members_suffer};
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_experiment::{ERROR, Figure, SIDE_EFFECT_ERROR, Trial, Trials, serves_much_less, waits_longer};
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::RunVerdict;
+use squall_report::Report;
 
 /// A gain below this share of the present loss is not worth a change.
 pub(crate) const WORTH: f64 = 0.05;

@@ -25,7 +25,7 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
 use squall_experiment::{Budget, Runner, Trial, Trials};
-use squall_judges::report::Report;
+use squall_report::Report;
 use squall_system::files::was_interrupted;
 use squall_system::progress::Progress;
 use std::num::NonZeroU64;

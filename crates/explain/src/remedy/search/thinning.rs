@@ -12,7 +12,7 @@ use squall_core::plan::{Arrival, Plan};
 use squall_core::statistics::mean;
 use squall_core::time::Duration;
 use squall_experiment::{Trial, Trials, Yardstick};
-use squall_judges::report::Report;
+use squall_report::Report;
 
 /// Each client still begins this many operations in a wait of mean length. A client notices a change only
 /// with its next operation, so figures are off by about one part in this many.
@@ -125,7 +125,7 @@ mod tests {
         for other in [
             Trial { leaderless: 1_200, ..full.clone() },
             Trial { done: 400, ..full.clone() },
-            Trial { verdict: squall_judges::report::RunVerdict::Expectation, ..full.clone() },
+            Trial { verdict: squall_judges::RunVerdict::Expectation, ..full.clone() },
             Trial { dodged: 1, ..full.clone() },
         ] {
             assert!(!agree(&thin, &other), "{other:?}");

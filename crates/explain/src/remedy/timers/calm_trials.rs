@@ -8,8 +8,9 @@ use super::setting::Setting;
 use squall_core::plan::{Action, Cell, End, Fault, Measure, Milestone, Plan, Start, Target};
 use squall_core::time::Duration;
 use squall_experiment::Trial;
-use squall_fuzzer::runner::{cost_of_run, watched_trial};
-use squall_judges::report::Counters;
+use squall_fuzzer::cost_of_run;
+use squall_judges::Counters;
+use squall_runner::watched_trial;
 
 /// A trial waits for a new leader for as long as this many rounds of an election take with the longest
 /// timers.

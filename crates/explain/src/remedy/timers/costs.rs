@@ -7,8 +7,8 @@ use super::stalls::Stalls;
 use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::time::{Duration, Time};
 use squall_experiment::Runner;
-use squall_judges::report::Summary;
-use squall_judges::report::format::count;
+use squall_judges::Summary;
+use squall_judges::format::count;
 use std::ops::Range;
 
 /// The most operations in one minimum election timeout of a trial. More would only take time.

@@ -243,7 +243,7 @@ mod tests {
         let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
 
         let trial = with_writes_and_no_slow_flushes(&plan);
-        assert!(squall_fuzzer::runner::Run::new(&trial).judge().assess().service.done > 1);
+        assert!(squall_runner::Run::new(&trial).judge().assess().service.done > 1);
     }
 
     /// Many trials of a search are like this one, so a wait after the pause would slow down all advice.
@@ -261,7 +261,7 @@ mod tests {
         // The members hear one heartbeat, and answer the next.
         let latest_end = start + length + plan.cluster.raft.heartbeat.saturating_mul(3);
         for seed in 0..10 {
-            let run = squall_fuzzer::runner::watched_trial(&cell, seed).expect("no panic");
+            let run = squall_runner::watched_trial(&cell, seed).expect("no panic");
             assert!(
                 !had_election(&squall_experiment::Trial::of_watched(&cell.plan, &run, None)),
                 "seed {seed}"

@@ -1,7 +1,7 @@
 //! The answer about the course, which claims no more than the runs of its tests show.
 
 use super::tester::Symptom;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// The answer is about this many runs of one test.
 pub(super) const RUNS: u64 = 10;

@@ -7,7 +7,7 @@ use crate::lab::text::{TITLE, Text, seconds, server, servers};
 use squall_core::plan::{Action, Fault, Plan, Shape, Target};
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// Maximum number of faults in a report. The last ones are shown.
 const MOST_FAULTS: usize = 6;

@@ -44,8 +44,6 @@ mod settled;
 mod shortfall;
 mod states;
 mod subject;
-#[cfg(test)]
-mod tests;
 mod transfers;
 mod unstated_premises;
 mod words;

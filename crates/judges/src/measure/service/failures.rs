@@ -14,12 +14,12 @@ const LEAST_PART: u64 = 20;
 
 /// A slow period without its blame.
 #[derive(Clone, Debug)]
-pub(crate) struct Failing {
-    pub(crate) from: Time,
-    pub(crate) to: Time,
-    pub(crate) failed: u64,
-    pub(crate) done: u64,
-    pub(crate) clients: Vec<ClientId>,
+pub struct Failing {
+    pub from: Time,
+    pub to: Time,
+    pub failed: u64,
+    pub done: u64,
+    pub clients: Vec<ClientId>,
 }
 
 /// Failures within half a client timeout.
@@ -79,7 +79,7 @@ impl Account<'_> {
 
     /// The periods of failures whose operations were not open during any of these outages, which are in order
     /// of time.
-    pub(crate) fn failures_outside(&self, outages: &[(Time, Time)]) -> Vec<Failing> {
+    pub fn failures_outside(&self, outages: &[(Time, Time)]) -> Vec<Failing> {
         let begun = |time: Time| Time::from_nanos(time.nanos().saturating_sub(self.log.timeout.nanos()));
         let next_outage = |burst: &Burst| outages.partition_point(|(_, to)| *to < begun(burst.first));
         let is_outside =

@@ -86,7 +86,7 @@ pub struct Served {
 
 impl Account<'_> {
     /// The figures of all clients in the whole run.
-    pub(crate) fn figures(&self) -> ServiceFigures {
+    pub fn figures(&self) -> ServiceFigures {
         self.all().figures()
     }
 

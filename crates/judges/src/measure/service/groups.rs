@@ -53,7 +53,7 @@ struct Group<'a> {
 
 impl Account<'_> {
     /// The groups of a plan if it names any, then the clients that were cut off, the worst first.
-    pub(crate) fn group_services(&self, plan: &Plan) -> Vec<GroupService> {
+    pub fn group_services(&self, plan: &Plan) -> Vec<GroupService> {
         let mut services = Vec::new();
         let mut singles = Vec::new();
         for group in self.groups(plan) {

@@ -35,7 +35,7 @@ mod usual;
 mod waits;
 
 pub use comparable::{ComparableService, ServiceByThreshold};
-pub(crate) use failures::Failing;
+pub use failures::Failing;
 pub use figures::{Served, ServiceFigures};
 pub use groups::GroupService;
 pub(crate) use log::{Ending, Log, Operation};

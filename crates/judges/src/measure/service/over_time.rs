@@ -31,7 +31,7 @@ pub struct ServiceStep {
 }
 
 impl Account<'_> {
-    pub(crate) fn over_time(&self) -> ServiceOverTime {
+    pub fn over_time(&self) -> ServiceOverTime {
         let operations = &self.log.operations;
         if operations.is_empty() {
             return ServiceOverTime::default();

@@ -79,7 +79,7 @@ pub(crate) struct Wait {
 
 impl Account<'_> {
     /// The outages of all clients, in order of time.
-    pub(crate) fn outages(&self) -> Vec<ClientOutage> {
+    pub fn outages(&self) -> Vec<ClientOutage> {
         self.all().outages()
     }
 

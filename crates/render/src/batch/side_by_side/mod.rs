@@ -26,9 +26,9 @@ use squall_experiment::ranking::{
 };
 use squall_experiment::verdict::Allowance;
 use squall_experiment::{Comparison, Metric, ServedLoad, Tested, Trials, Yardstick};
-use squall_judges::report::Effect;
-use squall_judges::report::format::{count, counted, wrap};
+use squall_judges::format::{count, counted, wrap};
 use squall_language::scenario::{Assignment, changes};
+use squall_report::Effect;
 
 const NOT_RANKED: &str = "These scenarios are not ranked, since their faults or lengths differ. To rank them, give them the same `name`.";
 

@@ -16,7 +16,7 @@ use squall_experiment::metric::{
 };
 use squall_experiment::ranking::{Lineup, PairRanking, has_enough_seeds};
 use squall_experiment::{Comparison, Metric, Ruling};
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 /// These are shown even if they did not change, unless no run has them.
 const OF_ELECTIONS: [Metric; 8] = [

@@ -8,7 +8,7 @@ use squall_experiment::metric::{
 };
 use squall_experiment::ranking::{Advantage, Checked, Choice, Combination, Sweep, SweepConclusion};
 use squall_experiment::{FEWEST, Metric, Wish};
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 
 /// A list in a sentence names this many items.
 const NAMED: usize = 3;

@@ -7,7 +7,7 @@ use squall_experiment::Metric;
 use squall_experiment::batch::intervals::{Average, Estimate};
 use squall_experiment::metric::{FAILED_RUNS, Unit, WHOLE};
 use squall_experiment::ranking::Combination;
-use squall_judges::report::format::counted;
+use squall_judges::format::counted;
 
 impl SweepReport {
     pub fn add_plots(&self, page: &mut Page<'_>) {

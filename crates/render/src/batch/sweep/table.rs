@@ -8,7 +8,7 @@ use squall_experiment::metric::{
     BUSY, FAILED_RUNS, FAILOVER, SPLIT_ELECTIONS, TAIL_LATENCY, TIME_WITH_SERVICE,
 };
 use squall_experiment::ranking::Combination;
-use squall_judges::report::format::{count, counted};
+use squall_judges::format::{count, counted};
 
 /// What a short name does not say.
 const LEGEND: [(Metric, &str); 5] = [
