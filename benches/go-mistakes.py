@@ -30,7 +30,9 @@ MISTAKES = {
     "counts-stale-votes": [("election.go", " && request.Term == node.currentTerm {", " {")],
     "half-is-a-quorum": [("raft.go", "2*count > len", "2*count >= len")],
     "counts-votes-only-at-replies": [("election.go", "\t}\n\tnode.countVotes()\n}", "\t}\n}")],
-    "heartbeat-erases-vote": [("replication.go", "node.role = follower", "node.role, node.votedFor = follower, nobody")],
+    "heartbeat-erases-vote": [
+        ("replication.go", "node.role = follower", "node.role, node.votedFor = follower, nobody")
+    ],
     # Replication
     "commits-earlier-terms": [
         ("replication.go", " && node.log[index].Term == node.currentTerm", ""),
@@ -45,7 +47,9 @@ MISTAKES = {
             "\tfor _, entry := range request.Entries {",
         )
     ],
-    "commits-beyond-request": [("replication.go", "min(request.Commit, index)", "min(request.Commit, node.lastIndex())")],
+    "commits-beyond-request": [
+        ("replication.go", "min(request.Commit, index)", "min(request.Commit, node.lastIndex())")
+    ],
     "obeys-stale-leader": [("replication.go", "if request.Term < node.currentTerm {", "if false {")],
     # Persistence
     "vote-not-saved": [("election.go", "\tnode.save()\n\treply.Term", "\treply.Term")],
@@ -54,14 +58,14 @@ MISTAKES = {
 }
 
 
-def commands_of_guide():
+def commands_of_guide() -> list[list[str]]:
     """The arguments of the commands that the guide shows for the example."""
     guide = (ROOT / "docs/net-rpc.md").read_text()
     lines = re.findall(r"^squall (.*) --implementation go:go/netrpc/example", guide, re.MULTILINE)
     return [re.sub(r" --for \S+", "", line).split() for line in lines]
 
 
-def plant(edits, folder):
+def plant(edits: list[tuple[str, str, str]], folder: Path) -> None:
     shutil.copytree(ROOT / "go/netrpc/example", folder)
     for name, old, new in edits:
         text = (folder / name).read_text()
@@ -69,7 +73,7 @@ def plant(edits, folder):
         (folder / name).write_text(text.replace(old, new))
 
 
-def hunt(program, folder):
+def hunt(program: str, folder: str) -> tuple[str | None, str, float]:
     """The command that finds a failure, the failure, and the seconds until then."""
     began, commands = time.monotonic(), commands_of_guide()
     for place, command in enumerate(commands):
@@ -88,7 +92,7 @@ def hunt(program, folder):
     return None, "missed", time.monotonic() - began
 
 
-def main():
+def main() -> None:
     if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(MISTAKES):
         sys.exit(f"{__doc__}\nThe names are: {', '.join(MISTAKES)}")
     program, names = Path(sys.argv[1]).resolve(), sys.argv[2:] or list(MISTAKES)

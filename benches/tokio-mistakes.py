@@ -3,8 +3,8 @@
 
     benches/tokio-mistakes.py [NAME..]
 
-Each hunt has the profile `default`, one job and a minute. The time is processor time. It includes shrinking, but
-not the build. The exit code is 1 if more than one mistake is missed.
+Each hunt has the profile `default`, one job and a minute. The time is processor time. It includes shrinking,
+but not the build. The exit code is 1 if more than one mistake is missed.
 """
 
 import json
@@ -35,26 +35,32 @@ MISTAKES = {
         ("replication.rs", " && self.term_at(replicated) == self.term", ""),
         ("replication.rs", "self.append(String::new());", ""),
     ],
-    "ignores-previous-term": [("replication.rs", "if own_term != previous_term {", "if false && own_term != previous_term {")],
+    "ignores-previous-term": [
+        ("replication.rs", "if own_term != previous_term {", "if false && own_term != previous_term {")
+    ],
     "always-truncates": [("replication.rs", "if same < entries.len() {", "if true {")],
     "commits-beyond-request": [("replication.rs", "commit.min(index)", "commit.min(self.log.len())")],
     "obeys-stale-leader": [("replication.rs", "if term < self.term {", "if false {")],
     # Persistence
-    "vote-not-saved": [("election.rs", "self.promise(term, Some(candidate));", "self.vote = Some(candidate);")],
+    "vote-not-saved": [
+        ("election.rs", "self.promise(term, Some(candidate));", "self.vote = Some(candidate);")
+    ],
     "answers-before-sync": [("mod.rs", "if std::mem::take(", "self.send_replies();\nif std::mem::take(")],
 }
 
 
-def replace_once(file, old, new):
+def replace_once(file: Path, old: str, new: str) -> None:
     text = file.read_text()
     assert text.count(old) == 1, f"{file.name} does not have this once: {old}"
     file.write_text(text.replace(old, new))
 
 
-def plant(edits, folder):
+def plant(edits: list[tuple[str, str, str]], folder: Path) -> None:
     """Makes a copy of the example with these edits, whose hunt ends only by time."""
     ignored = shutil.ignore_patterns("target")
-    shutil.copytree(ROOT / "examples/tokio-raft", folder, ignore=ignored, copy_function=shutil.copy, dirs_exist_ok=True)
+    shutil.copytree(
+        ROOT / "examples/tokio-raft", folder, ignore=ignored, copy_function=shutil.copy, dirs_exist_ok=True
+    )
     manifest = folder / "Cargo.toml"
     manifest.write_text(manifest.read_text().replace('"../..', f'"{ROOT}'))
 
@@ -62,12 +68,14 @@ def plant(edits, folder):
     for file in (manifest, folder / "Cargo.lock"):
         replace_once(file, 'name = "tokio-raft"', 'name = "tokio-raft-mistaken"')
 
-    replace_once(folder / "src/simulate.rs", 'fuzz("default", 0..1000)', 'jobs(1).fuzz("default", 0..1_000_000)')
+    replace_once(
+        folder / "src/simulate.rs", 'fuzz("default", 0..1000)', 'jobs(1).fuzz("default", 0..1_000_000)'
+    )
     for name, old, new in edits:
         replace_once(folder / "src/server" / name, old, new)
 
 
-def processor_seconds():
+def processor_seconds() -> float:
     times = os.times()
     return times.children_user + times.children_system
 
@@ -75,11 +83,13 @@ def processor_seconds():
 def build(folder: Path) -> str:
     """The program with the tests of the crate in this folder."""
     environment = {"CARGO_TARGET_DIR": str(ROOT / "target/tokio-raft"), **os.environ}
-    command = ["cargo", "test", "--lib", "--locked", "--no-run", "--message-format", "json-render-diagnostics"]
+    command = ["cargo", "test", "--lib", "--locked", "--no-run"]
+    command += ["--message-format", "json-render-diagnostics"]
     built = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
     if built.returncode != 0:
         sys.exit(built.stderr)
-    return next(filter(None, (json.loads(line).get("executable") for line in built.stdout.splitlines())))
+    programs: list[str | None] = [json.loads(line).get("executable") for line in built.stdout.splitlines()]
+    return next(filter(None, programs))
 
 
 def hunt(program: str, folder: Path) -> tuple[str | None, str, float]:
@@ -90,7 +100,9 @@ def hunt(program: str, folder: Path) -> tuple[str | None, str, float]:
 
     began = processor_seconds()
     command = [program, "--exact", TEST]
-    ended = subprocess.run(command, cwd=folder, preexec_fn=limit_time, capture_output=True, text=True, check=False)
+    ended = subprocess.run(
+        command, cwd=folder, preexec_fn=limit_time, capture_output=True, text=True, check=False
+    )
     seconds = processor_seconds() - began
     if failure := re.search(r"seed (\d+) of default fails by (.+?)\. The smallest", ended.stdout):
         return failure[1], failure[2], seconds
@@ -99,7 +111,7 @@ def hunt(program: str, folder: Path) -> tuple[str | None, str, float]:
     return None, "missed", seconds
 
 
-def main():
+def main() -> None:
     if not set(sys.argv[1:]) <= set(MISTAKES):
         sys.exit(f"{__doc__}\nThe names are: {', '.join(MISTAKES)}")
     names = sys.argv[1:] or list(MISTAKES)
