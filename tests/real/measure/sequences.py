@@ -7,6 +7,7 @@
 tests/real/sequences.rs runs the same sequences in Squall, and gives each step the same time.
 """
 
+import contextlib
 import json
 import os
 import re
@@ -20,13 +21,15 @@ import threading
 import time
 import urllib.error
 import urllib.request
+from pathlib import Path
+from typing import ClassVar
 
 FIRST_PORT = int(os.environ.get("FIRST_PORT", 23100))
 CLIENT, PEER, GOSSIP = 0, 10, 20
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-class Failed(Exception):
+class FailedError(Exception):
     pass
 
 
@@ -35,7 +38,7 @@ def retry(seconds, attempt):
     while True:
         try:
             return attempt()
-        except Failed:
+        except FailedError:
             if time.time() > deadline:
                 raise
             time.sleep(0.1)
@@ -43,7 +46,7 @@ def retry(seconds, attempt):
 
 def require(condition, reason):
     if not condition:
-        raise Failed(reason)
+        raise FailedError(reason)
 
 
 class Cluster:
@@ -67,9 +70,9 @@ class Cluster:
             with WITHOUT_PROXY.open(request, timeout=seconds) as response:
                 return json.loads(response.read() or "null")
         except urllib.error.HTTPError as error:
-            raise Failed(" ".join(error.read().decode().split())) from None
+            raise FailedError(" ".join(error.read().decode().split())) from None
         except OSError as error:
-            raise Failed(str(error)) from None
+            raise FailedError(str(error)) from None
 
     def running(self):
         nodes = list(self.processes.items())
@@ -80,17 +83,17 @@ class Cluster:
             try:
                 if self.leads(node):
                     return node
-            except Failed:
+            except FailedError:
                 pass
-        raise Failed("no leader")
+        raise FailedError("no leader")
 
     def data(self, node):
         return f"{self.folder}/{node}"
 
     def settings_file(self, node, text):
-        with open(f"{self.data(node)}.hcl", "w") as file:
-            file.write(text)
-        return file.name
+        name = f"{self.data(node)}.hcl"
+        Path(name).write_text(text)
+        return name
 
     def form(self):
         for node in self.voters:
@@ -98,9 +101,9 @@ class Cluster:
         retry(120, lambda: require(self.count_voters() == len(self.voters), "voters are missing"))
 
     def start(self, node):
-        os.makedirs(self.data(node), 0o700, exist_ok=True)
+        Path(self.data(node)).mkdir(0o700, parents=True, exist_ok=True)
         program, *arguments = self.command(node)
-        with open(f"{self.data(node)}.log", "a") as log:
+        with Path(f"{self.data(node)}.log").open("a") as log:
             command = [shutil.which(program), *arguments]
             self.processes[node] = subprocess.Popen(command, env={}, stdout=log, stderr=log)
 
@@ -125,11 +128,11 @@ class Cluster:
         retry(2, lambda: self.put(self.leader()))
 
     def demote(self, _node):
-        raise Failed("its API has no such call")
+        raise FailedError("its API has no such call")
 
 
 class Etcd(Cluster):
-    seconds = {"write": 3, "transfer": 3}
+    seconds: ClassVar = {"write": 3, "transfer": 3}
     seconds_of_a_change = 1
 
     def __init__(self, voters, folder):
@@ -143,9 +146,14 @@ class Etcd(Cluster):
         members = ",".join(f"m{other}={self.peer_url(other)}" for other in self.initial[node])
         client = f"http://{self.address(CLIENT, node)}"
         return [
-            "etcd", f"--name=m{node}", f"--data-dir={self.data(node)}", f"--initial-cluster={members}",
-            f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
-            f"--listen-peer-urls={self.peer_url(node)}", f"--initial-advertise-peer-urls={self.peer_url(node)}",
+            "etcd",
+            f"--name=m{node}",
+            f"--data-dir={self.data(node)}",
+            f"--initial-cluster={members}",
+            f"--listen-client-urls={client}",
+            f"--advertise-client-urls={client}",
+            f"--listen-peer-urls={self.peer_url(node)}",
+            f"--initial-advertise-peer-urls={self.peer_url(node)}",
             f"--initial-cluster-state={'new' if node in self.voters else 'existing'}",
         ]
 
@@ -158,7 +166,9 @@ class Etcd(Cluster):
 
     def ids(self):
         members = self.ask("cluster/member/list", {})["members"]
-        return {int(member["peerURLs"][0].split(":")[2]) - FIRST_PORT - PEER: member["ID"] for member in members}
+        return {
+            int(member["peerURLs"][0].split(":")[2]) - FIRST_PORT - PEER: member["ID"] for member in members
+        }
 
     def id(self, node):
         ids = self.ids()
@@ -184,7 +194,7 @@ class Etcd(Cluster):
     def remove(self, node):
         try:
             self.ask("cluster/member/remove", {"ID": self.id(node)})
-        except Failed as reason:
+        except FailedError as reason:
             # A member that applies its own removal stops before it answers.
             require("server stopped" in str(reason), reason)
 
@@ -194,7 +204,7 @@ class Etcd(Cluster):
 
 class Nomad(Cluster):
     # Autopilot promotes a server that has been healthy for 10 s, and looks for one every 10 s.
-    seconds = {"write": 3, "transfer": 5, "promote": 30}
+    seconds: ClassVar = {"write": 3, "transfer": 5, "promote": 30}
     seconds_of_a_change = 5
 
     def command(self, node):
@@ -202,7 +212,7 @@ class Nomad(Cluster):
         join = f'server_join {{ retry_join = {json.dumps(others)}, retry_interval = "1s" }}'
         port = FIRST_PORT + node
         # It is no client, which would ask the clouds about its machine.
-        return ["nomad", "agent", "-config", self.settings_file(node, f"""
+        settings = f"""
             name = "s{node}"
             data_dir = "{self.data(node)}"
             bind_addr = "127.0.0.1"
@@ -217,7 +227,8 @@ class Nomad(Cluster):
                 enabled = true
                 bootstrap_expect = {len(self.voters)}
                 {join if node in self.voters else ""}
-            }}""")]
+            }}"""
+        return ["nomad", "agent", "-config", self.settings_file(node, settings)]
 
     def leads(self, node):
         return self.call(node, "GET", "/v1/status/leader?stale") == self.address(PEER, node)
@@ -256,14 +267,14 @@ class Nomad(Cluster):
 
 
 class Vault(Cluster):
-    seconds = {"write": 3}
+    seconds: ClassVar = {"write": 3}
     seconds_of_a_change = 1
     # A server triples its timeouts for up to 30 s after it is unsealed.
     warm_up = 35
     key = None
 
     def command(self, node):
-        return ["vault", "server", "-config", self.settings_file(node, f"""
+        settings = f"""
             storage "raft" {{ path = "{self.data(node)}", node_id = "s{node}" }}
             listener "tcp" {{
                 address = "{self.address(CLIENT, node)}"
@@ -272,7 +283,8 @@ class Vault(Cluster):
             }}
             api_addr = "http://{self.address(CLIENT, node)}"
             cluster_addr = "https://{self.address(PEER, node)}"
-            disable_mlock = true""")]
+            disable_mlock = true"""
+        return ["vault", "server", "-config", self.settings_file(node, settings)]
 
     def start(self, node):
         """Also joins and unseals it, as `retry_join` and auto-unseal would."""
@@ -313,10 +325,8 @@ class Vault(Cluster):
 def write_until(cluster, is_over):
     """Keeps the log growing, so that a member that is away falls behind."""
     while not is_over.wait(0.05):
-        try:
+        with contextlib.suppress(FailedError):
             cluster.put(cluster.leader())
-        except Failed:
-            pass
 
 
 def take_step(cluster, step, nodes):
@@ -336,7 +346,7 @@ def take_step(cluster, step, nodes):
     try:
         act(*arguments)
         outcome = "yes"
-    except Failed as reason:
+    except FailedError as reason:
         print(f"  {step}: {reason}", file=sys.stderr)
         outcome = "no"
     time.sleep(max(0, end - time.time()))
@@ -366,7 +376,7 @@ def run(system, voters, steps):
 
 
 def main(path, *words):
-    with open(path) as file:
+    with Path(path).open() as file:
         lines = [line.strip() for line in file if line.strip() and not line.startswith("#")]
     for line in lines:
         head, steps = line.split(": ")
