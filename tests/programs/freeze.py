@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Copies the Rust programs of a release's user docs into this folder, and checks that no block or name is missing.
+"""Copies the Rust programs of a release's user docs into this folder.
+
+Fails if a block or a name is missing.
 
 usage: tests/programs/freeze.py COMMIT        needs git and rustfmt
 """
@@ -71,7 +73,8 @@ def main(commit):
         advice = "Add it to names.rs, or to tokio-raft/names.rs if it needs tokio."
         sys.exit(f"error: {FOLDER} lacks this code of the docs. {advice}\n" + "\n".join(missing))
     if ON_TOKIO.exists() and str(ON_TOKIO) not in TOKIO_MANIFEST.read_text():
-        sys.exit(f"error: nothing builds {ON_TOKIO}. Make it a test in {TOKIO_MANIFEST}, and run it in `.ci/run tokio`.")
+        advice = f"Make it a test in {TOKIO_MANIFEST}, and run it in `.ci/run tokio`."
+        sys.exit(f"error: nothing builds {ON_TOKIO}. {advice}")
 
 
 def git(*arguments):
