@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the types and style of the page's code, and tests the page, the static site and the HTML reports in a real browser.
+# Tests the page, the static site and the HTML reports in a real browser.
 #
 # usage: tests/page/check.sh [SQUALL]                a few tests of each kind of page, and all tests of released links
 #        ALL_TESTS=1 tests/page/check.sh [SQUALL]    also the tests that are declared with `nightly`, and the static site
@@ -13,11 +13,7 @@ squall=$(realpath "${1:-target/release/squall}")
 lab_pages=$(realpath -m "${LAB_PAGES:-target/release/examples/lab-pages}")
 cd tests/page
 
-has node npm || { skip "the page's code, and the page in a browser" "Node.js is missing"; exit; }
-run_installer npm ci --no-audit --no-fund
-npx tsc --project .
-(cd ../.. && tests/page/node_modules/.bin/eslint --config tests/page/eslint.config.js crates/page/code site/worker.js tests/page/*.js)
-npx prettier --log-level warn --check ../../crates/page/code ../../site/worker.* ./*.js
+get_from_npm || { skip "the page in a browser" "Node.js or its packages are missing"; exit; }
 
 find_browser() { command -v chromium || command -v chromium-browser || command -v google-chrome; }
 if ! find_browser >/dev/null && ! get_from_debian chromium chromium; then

@@ -13,7 +13,7 @@
 //! run that comes back.
 //!
 //! **Its code is JavaScript modules** with types in comments, and has no build step: nobody needs more than
-//! Rust to build Squall. `tests/page/check.sh` checks its types and tests it in a browser.
+//! Rust to build Squall. `.ci/scripts` checks its types, and `tests/page/check.sh` tests it in a browser.
 
 mod excerpt;
 mod gauges;
