@@ -94,6 +94,13 @@ impl Release {
     }
 }
 
+/// The releases that wrote this file.
+fn releases_with(file: &str) -> Vec<Release> {
+    let all = Vec::from_iter(releases().into_iter().filter(|release| release.path(file).exists()));
+    assert!(!all.is_empty(), "no release has {file}");
+    all
+}
+
 /// The releases whose runs this version does not promise to repeat.
 fn earlier() -> impl Iterator<Item = Release> {
     releases().into_iter().filter(|release| release.version() != env!("CARGO_PKG_VERSION"))
@@ -123,7 +130,9 @@ fn scenarios_profiles_and_studies_are_valid_and_run() {
 
             exits(&release.squall(&format!("check {file}")), 0);
             release.json(&match file.as_str() {
-                "profile.ron" | "canary.ron" => format!("fuzz {file} --seeds 0..3 --json"),
+                "profile.ron" | "canary.ron" | "local-reads.ron" => {
+                    format!("fuzz {file} --seeds 0..3 --json")
+                }
                 "study.ron" => format!("study {file} --seeds 0..2 --json"),
                 _ => format!("run {file} --json"),
             });
@@ -153,10 +162,9 @@ fn nothing_of_a_generated_scenario_is_lost_in_reading() {
 /// `tests/page/play.js` opens the links themselves.
 #[test]
 fn files_of_the_live_page_have_their_digest_within_a_version() {
-    let with_links: Vec<_> = releases().into_iter().filter(|it| it.path("links.json").exists()).collect();
-    assert!(!with_links.is_empty());
-
-    for release in with_links.iter().filter(|release| release.version() == env!("CARGO_PKG_VERSION")) {
+    for release in
+        releases_with("links.json").iter().filter(|release| release.version() == env!("CARGO_PKG_VERSION"))
+    {
         for saved in parsed(&release.read("links.json")).as_array().expect("a list") {
             let file = saved["file"].as_str().expect("a name");
             assert_eq!(release.json(&format!("run {file} --json"))["runs"][0]["digest"], saved["digest"]);
@@ -177,11 +185,7 @@ fn findings_still_fail_and_can_be_shrunk() {
 /// These runs lose writes under a waiver, have all expectations waived, or have their operations refused.
 #[test]
 fn findings_and_resolved_runs_keep_their_verdicts() {
-    let with_verdicts: Vec<_> =
-        releases().into_iter().filter(|it| it.path("verdicts.txt").exists()).collect();
-    assert!(!with_verdicts.is_empty());
-
-    for release in with_verdicts {
+    for release in releases_with("verdicts.txt") {
         for line in release.read("verdicts.txt").lines() {
             let (code, command) = line.split_once(' ').expect("an exit code and a command");
             exits(&release.squall(command), code.parse().expect("a number"));
@@ -307,11 +311,7 @@ fn results_are_merged_to_the_figures_that_they_had() {
 #[test]
 #[ignore = "slow"]
 fn tables_of_failure_modes_are_compared_and_their_shards_are_merged() {
-    let with_tables: Vec<_> =
-        releases().into_iter().filter(|release| release.path("tables").exists()).collect();
-    assert!(!with_tables.is_empty());
-
-    for release in with_tables {
+    for release in releases_with("tables") {
         let (old, merged) =
             (parsed(&release.read("table-shards.json")), release.json("merge table-shards --json"));
         for key in ["verdict", "runs", "digest", "goal", "long_fault_ns", "failure_modes"] {
@@ -388,6 +388,81 @@ fn a_stricter_share_is_no_regression_of_an_unchanged_cluster() {
             release.write(file, &table.to_string());
         }
         exits(&release.squall("diff old.json new.json"), 0);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_baseline_of_a_real_system_keeps_its_tcp() {
+    for release in releases_with("etcd-baseline.json") {
+        let gate =
+            "fuzz etcd.ron --baseline etcd-baseline.json --only leader-crash --trials 0 --out gate --json";
+        let output = release.squall(gate);
+        exits(&output, 0);
+        assert!(!stderr(&output).contains("no TCP"), "{}", stderr(&output));
+        assert_eq!(parsed(&stdout(&output))["baseline"]["settings"], serde_json::json!([]));
+
+        let changed = release.json(&format!("{gate} --set network.transport=Datagrams"));
+        let settings = changed["baseline"]["settings"].to_string();
+        assert!(settings.contains("transport"), "{settings}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_baseline_of_a_profile_excuses_its_findings_and_no_others() {
+    for release in releases_with("known-canary.json") {
+        for (name, other) in [("canary", "local-reads"), ("local-reads", "canary")] {
+            let hunt =
+                |baseline: &str| format!("fuzz {name}.ron --seeds 0..60 --baseline {baseline} --out hunt");
+            let baseline = format!("known-{name}.json");
+            let report = release.json(&format!("{} --json", hunt(&baseline)));
+            assert_eq!(report["verdict"], "pass", "{}", report["findings"]);
+
+            // All findings are listed. Only the frequent ones are sure to show in a tenth of the runs.
+            let saved = parsed(&release.read(&baseline));
+            let saved = saved["findings"].as_array().expect("findings");
+            let listed = report["known"].as_array().expect("findings");
+            assert_eq!(listed.len(), saved.len());
+            for old in saved {
+                let is_same = |new: &&Value| new["name"] == old["name"] && new["needs"] == old["needs"];
+                let new = listed.iter().find(is_same).unwrap_or_else(|| panic!("{old} is not listed"));
+                assert!(old["runs"].as_u64() < Some(100) || new["standing"] == "seen", "{new}");
+            }
+
+            exits(&release.squall(&hunt(&format!("known-{other}.json"))), 1);
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_known_finding_excuses_only_runs_that_have_what_it_needs() {
+    for release in releases_with("known-local-reads.json") {
+        // The profile always draws three voters.
+        let old = release.read("known-local-reads.json");
+        release.write("other-needs.json", &old.replace(r#""faults""#, r#""two voters""#));
+
+        exits(
+            &release.squall("fuzz local-reads.ron --seeds 0..60 --baseline other-needs.json --out hunt"),
+            1,
+        );
+    }
+}
+
+#[test]
+fn a_baseline_of_a_profile_excuses_shards_and_can_be_renewed() {
+    for release in releases_with("known-canary.json") {
+        exits(&release.squall("merge failed --baseline known-canary.json"), 0);
+
+        let renamed = release.read("known-canary.json").replace(r#""durable commit""#, r#""early answer""#);
+        release.write("mine.json", &renamed);
+        let renew = "fuzz canary.ron --seeds 0..4 --baseline mine.json --save-baseline mine.json --out hunt";
+        exits(&release.squall(renew), 0);
+
+        let renewed = release.read("mine.json");
+        assert_eq!(parsed(&renewed)["campaign"]["runs"], 4);
+        assert!(renewed.contains("early answer"), "{renewed}");
     }
 }
 

@@ -7,7 +7,8 @@
 set -euo pipefail
 program=$(realpath "$1")
 tests=$(realpath "$(dirname "$0")/..")
-folder=$tests/released/$2
+version=$2
+folder=$tests/released/$version
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 mkdir "$folder"
@@ -17,6 +18,8 @@ cd "$folder"
 squall() { "$program" "$@" || [[ $? == [134] ]]; }
 # Whether the program has a command, or a command has a flag.
 has() { [[ ! $("$program" "$@" --help 2>&1) =~ unrecognized\ subcommand|unexpected\ argument ]]; }
+# Whether the program is of this release or a later one.
+is_since() { printf '%s\n' "$1" "$version" | sort --check=quiet --version-sort; }
 
 squall list leader-crash >scenario.ron
 squall list cold-start >cold-start.ron
@@ -122,6 +125,19 @@ if has fuzz --save-baseline; then
         rm -r gate
     done
 fi
+if is_since 0.1.24; then
+    # Baselines of profiles. Their findings have three kinds of symptom, and some need faults and features.
+    squall list cut-off | sed 's/^    cluster: (/&bug: LocalRead,/' >local-reads.ron
+    for name in canary local-reads; do
+        squall fuzz "$name.ron" --seeds 0..600 --out gate --save-baseline "known-$name.json" >/dev/null
+        rm -r gate
+    done
+
+    # The baseline of a real system has TCP, although its scenario names no transport.
+    sed 's/raft: (pre_vote: true)/like: Etcd/; s/"2s"/"12s"/' cluster.ron >etcd.ron
+    squall fuzz etcd.ron --trials 0 --out gate --save-baseline etcd-baseline.json >/dev/null
+    rm -r gate
+fi
 if has explain --phase; then
     # Runs that a stricter default could judge differently. Only what the program makes of these inputs is kept.
     mkdir verdicts
@@ -172,7 +188,7 @@ fi
 # Lists the files that other releases have too, by their paths in tests/released, and removes them here.
 find . -type f | LC_ALL=C sort | while read -r file; do
     for earlier in ../*/; do
-        if [ "$earlier" != "../$2/" ] && cmp -s "$file" "$earlier$file"; then
+        if [ "$earlier" != "../$version/" ] && cmp -s "$file" "$earlier$file"; then
             echo "${earlier#../}${file#./}"
             rm "$file"
             break
