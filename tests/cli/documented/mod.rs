@@ -7,7 +7,7 @@ use super::released::Release;
 use super::{exits, squall, stderr, stdout};
 use serde_json::Value;
 
-/// The commands of `keys.txt` read the files of this release.
+/// The commands of `keys.txt` read the files of this release. It must be of another version, for `made_by`.
 const INPUTS: &str = "0.1.21";
 
 fn entries(list: &str) -> impl Iterator<Item = &str> {
