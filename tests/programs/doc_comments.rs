@@ -1,4 +1,4 @@
-// Frozen at release 0.1.21. Only a documented break may edit it: see tests/README.md.
+// Frozen at release 0.1.24. Only a documented break may edit it: see tests/README.md.
 
 //! The examples in the doc comments of `squall`.
 
@@ -62,11 +62,53 @@ fn front_page_5() -> Result<(), squall::scenario::Errors> {
     Ok::<(), squall::scenario::Errors>(())
 }
 
+#[test]
+fn front_page_6() -> Result<(), squall::scenario::Errors> {
+    let text = r#"(format: 1, name: "idle", duration: "5s", cluster: (voters: 3))"#;
+    let (mut plan, _warnings) = squall::scenario::read(text)?;
+
+    plan.cluster.raft.pre_vote = true;
+    assert!(squall::scenario::write(&plan).contains("pre_vote: true"));
+
+    let text = text.replace("voters", "voter");
+    let errors = squall::scenario::read(&text).expect_err("no scenario");
+    assert!(errors.render("idle.ron", &text, false).contains("did you mean `voters`?"));
+    Ok::<(), squall::scenario::Errors>(())
+}
+
+#[test]
+fn front_page_7() -> Result<(), squall::scenario::Errors> {
+    use squall::trace::{Body, Observer, Record};
+
+    struct Messages(u64);
+
+    impl Observer for Messages {
+        fn observe(&mut self, record: &Record) {
+            self.0 += u64::from(matches!(record.body, Body::Sent { .. }));
+        }
+    }
+
+    let (plan, _) = squall::scenario::read(squall::scenario::shipped::find("leader-crash")[0].text)?;
+    let mut messages = Messages(0);
+    squall::Run::new(&plan).observed_by(&mut messages).judge();
+    assert!(messages.0 > 0);
+    Ok::<(), squall::scenario::Errors>(())
+}
+
 #[expect(dead_code, reason = "it only has to compile")]
 fn cli_1() {
     use squall::raft::RaftSoftware as MyRaft;
     fn main() -> std::process::ExitCode {
         squall::cli::main_with("my-raft", &MyRaft)
+    }
+}
+
+#[expect(dead_code, reason = "it only has to compile")]
+fn cli_2() {
+    use squall::raft::RaftSoftware as MyRaft;
+    // With `#[test]`:
+    fn squall() -> std::process::ExitCode {
+        squall::cli::test_with("my-raft", &MyRaft)
     }
 }
 
@@ -77,20 +119,5 @@ fn testing_1() {
     // In a `#[test]` each:
     Storm::squall().scenarios("scenarios");
     Storm::squall().fuzz("default", 0..100);
-    Storm::squall().learning().fuzz("default", 0..2000);
-}
-
-#[test]
-fn scenario_1() {
-    let text = r#"(format: 1, name: "idle", duration: "5s", cluster: (voters: 3))"#;
-    let (plan, warnings) = squall::scenario::read(text).expect("a scenario");
-    assert_eq!(plan.cluster.voters, 3);
-    assert!(warnings.is_empty());
-    assert_eq!(squall::scenario::read(&squall::scenario::write(&plan)), Ok((plan, warnings)));
-
-    let text = text.replace("voters", "voter");
-    let errors = squall::scenario::read(&text).expect_err("no scenario");
-    let shown = errors.render("idle.ron", &text, false);
-    assert!(shown.contains("unknown field `voter` in `cluster`"));
-    assert!(shown.contains("did you mean `voters`?"));
+    Storm::squall().baseline("tests/known.json").fuzz("default", 0..2000);
 }

@@ -44,7 +44,7 @@ TOKIO_MANIFEST = Path("examples/tokio-raft/Cargo.toml")
 SLOW = ["a_single_partition_makes_it_forget"]
 
 # Code in the docs' text that is none of Squall's Rust.
-NOT_OURS = {"BTreeMap", "Cargo.toml", "HashMap", "path", "program", "replay"}
+NOT_OURS = {"BTreeMap", "Cargo.toml", "HashMap", "explain", "path", "program", "replay"}
 NOT_OURS |= {"RUSTFLAGS", "default", "rand", "src", "tokio::fs", "type_attribute"}
 NOT_OURS |= {"Learner", "NonVoter", "PreCandidate", "Starve", "Voted", "VoteReply"}
 

@@ -1,4 +1,4 @@
-// Frozen at release 0.1.21. Only a documented break may edit it: see tests/README.md.
+// Frozen at release 0.1.24. Only a documented break may edit it: see tests/README.md.
 
 //! Uses the Rust names that the docs mention in their text, but show in no program.
 
@@ -7,15 +7,16 @@ use squall::plan::Plan;
 use squall::replica::*;
 use squall::report::{Election, Report, ServiceFigures};
 use squall::testing::Storm;
-use squall::time::{Duration, LocalTime};
+use squall::time::{Duration, LocalTime, Time};
 
 const RULES: &[Rule] = &[Rule::new("one owner", "a lock has at most one owner")];
+const SLOW_STORE: Knob = Knob::new("slow-store", "the store waits before it writes", 0.25);
 
 struct MyRaft;
 
 impl Software for MyRaft {
     fn boot(&self, boot: Boot<'_>, _: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        if boot.recovered.genesis.is_none() {
+        if boot.recovered.genesis.is_none() || boot.knob(SLOW_STORE) {
             return Ok(Box::new(Silent));
         }
         guarded(|| Ok(Node { id: boot.id, term: Term(1), commit: boot.commit, write: WriteId(1) }))
@@ -49,9 +50,24 @@ impl Software for MyRaft {
     }
 
     fn lacks(&self) -> &[(&'static str, &'static str)] {
-        &[("max_batch_bytes", "it has no batches"), ("election_timeout", "it has its own timer")]
+        &[
+            ("max_batch_bytes", "it has no batches"),
+            ("election_timeout", "it has its own timer"),
+            ("restarts", "it can't start from a used disk"),
+        ]
+    }
+
+    fn knobs(&self) -> &[Knob] {
+        &[SLOW_STORE]
+    }
+
+    fn wakes_early(&self) -> bool {
+        true
     }
 }
+
+/// What the Raft of the paper lacks.
+const PLAIN: &[(&str, &str)] = EXTENSIONS;
 
 #[derive(Clone)]
 struct Node {
@@ -89,6 +105,23 @@ impl Replica for Node {
 
 fn fuzz_with_a_limit_on_shrinking() {
     Storm::over(&MyRaft).shrink_within(std::time::Duration::from_secs(10)).fuzz("partitions", 0..10);
+}
+
+fn fuzz_with_guidance_and_renew_the_baseline() {
+    let storm = Storm::over(&MyRaft).learning();
+    storm.baseline("known.json").save_baseline("known.json").fuzz("default", 0..10);
+}
+
+fn mirror_a_truncation(journal: &mut Journal, last: Index, out: &mut Effects) {
+    journal.truncate_after(last, out);
+}
+
+fn is_earlier(one: Time, other: Time) -> bool {
+    one < other
+}
+
+fn read_a_setting(plan: &Plan) {
+    let _ = &plan.cluster.rpc.forward;
 }
 
 fn read_figures(plan: &Plan) {

@@ -1,4 +1,4 @@
-// Frozen at release 0.1.21. Only a documented break may edit it: see tests/README.md.
+// Frozen at release 0.1.24. Only a documented break may edit it: see tests/README.md.
 
 //! Testing your own protocol: a primary with backups, wrong under partitions.
 //!
@@ -151,6 +151,11 @@ pub(crate) static STORM: Storm = Storm::over(&PrimaryWithBackups);
 
 pub(crate) fn main() -> std::process::ExitCode {
     squall::cli::main_with("primary-with-backups", &PrimaryWithBackups)
+}
+
+#[test]
+fn squall() -> std::process::ExitCode {
+    squall::cli::test_with("primary-with-backups", &PrimaryWithBackups)
 }
 
 #[test]

@@ -1,4 +1,4 @@
-// Frozen at release 0.1.21. Only a documented break may edit it: see tests/README.md.
+// Frozen at release 0.1.24. Only a documented break may edit it: see tests/README.md.
 
 //! The crate `simple-raft`, through its public interface.
 //!
