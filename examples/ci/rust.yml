@@ -22,11 +22,21 @@ jobs:
           key: squall-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock') }}
       - name: build your Raft with Squall, at the revision in Cargo.lock
         id: build
-        # These two crates take no part in a run, and are too large to optimise for nothing.
+        # These crates take no part in a run, and are too large to optimise for nothing.
         run: >-
           cargo build --release --locked --example simulate
           --config profile.release.package.squall.opt-level=0
+          --config profile.release.package.squall-campaign.opt-level=0
+          --config profile.release.package.squall-experiment.opt-level=0
+          --config profile.release.package.squall-explain.opt-level=0
+          --config profile.release.package.squall-failure-modes.opt-level=0
+          --config profile.release.package.squall-findings.opt-level=0
+          --config profile.release.package.squall-gallery.opt-level=0
+          --config profile.release.package.squall-import.opt-level=0
           --config profile.release.package.squall-language.opt-level=0
+          --config profile.release.package.squall-render.opt-level=0
+          --config profile.release.package.squall-report.opt-level=0
+          --config profile.release.package.squall-system.opt-level=0
       # Saved at once, so that a finding does not cost the next commit another build.
       - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: steps.cache.outputs.cache-hit != 'true'

@@ -78,17 +78,28 @@ fn it_leaves_the_same_crates_unoptimised_as_our_own_build() {
     let (manifest, workflow) = (read("Cargo.toml"), read("examples/ci/rust.yml"));
     let blocks = blocks("toml");
 
-    for profile in ["test", "release"] {
-        let head = format!("[profile.{profile}.package]\n");
-        let (_, lines) = blocks.iter().find_map(|block| block.split_once(&head)).expect(profile);
-        assert_eq!(lines.lines().count(), 2, "{lines}");
+    let lines_of = |text: &str, profile: &str| {
+        let (_, table) = text.split_once(&format!("[profile.{profile}.package]\n"))?;
+        let lines = table.lines().take_while(|line| !line.is_empty());
+        let is_ours = |line: &&str| line.starts_with("squall") && !line.contains("-tests.");
+        Some(Vec::from_iter(
+            lines.filter(is_ours).filter(|line| line.ends_with("opt-level = 0")).map(String::from),
+        ))
+    };
+    let in_guide = |profile| blocks.iter().find_map(|block| lines_of(block, profile)).expect(profile);
 
-        for line in lines.lines() {
-            assert!(manifest.lines().any(|ours| ours == line), "{line}");
-            let flag = format!("--config profile.release.package.{}\n", line.replace(' ', ""));
-            assert!(workflow.contains(&flag), "{flag}");
-        }
+    let mut ours = lines_of(&manifest, "release").expect("a profile");
+    assert_eq!(in_guide("release"), ours);
+    for line in &ours {
+        let flag = format!("--config profile.release.package.{}\n", line.replace(' ', ""));
+        assert!(workflow.contains(&flag), "{flag}");
     }
+
+    // Cargo warns of a crate that is not in the build, and tests do without the program.
+    let (program, _) =
+        manifest.split_once("program = [").and_then(|(_, rest)| rest.split_once(']')).expect("a list");
+    ours.retain(|line| !program.contains(&format!("\"dep:{}\"", line.trim_end_matches(".opt-level = 0"))));
+    assert_eq!(in_guide("test"), ours);
 }
 
 /// With `UPDATE` set in the environment the guide is written anew; its difference needs a review like code.

@@ -40,6 +40,7 @@ pub(crate) fn scan<'a, const N: usize>(text: &'a str, pattern: &str) -> Option<[
 }
 
 /// Whether a text begins with these words, in any case.
+#[inline]
 pub(crate) fn begins(text: &str, words: &str) -> bool {
     text.as_bytes().get(..words.len()).is_some_and(|start| start.eq_ignore_ascii_case(words.as_bytes()))
 }

@@ -37,6 +37,8 @@ pub type KindName = fn(u8) -> &'static str;
 pub struct TraceWriter<W> {
     out: W,
     format: Box<dyn Format>,
+    /// The text of one record. Formats write it in many small pieces.
+    text: Vec<u8>,
     failed: Option<io::Error>,
 }
 
@@ -44,7 +46,7 @@ impl<W: Write> TraceWriter<W> {
     /// Writes to `out`.
     pub fn new(mut out: W, mut format: Box<dyn Format>) -> Self {
         let failed = format.begin(&mut out).err();
-        Self { out, format, failed }
+        Self { out, format, text: Vec::new(), failed }
     }
 
     /// Writes the end and returns the output.
@@ -64,9 +66,17 @@ impl<W: Write> TraceWriter<W> {
 impl<W: Write> Observer for TraceWriter<W> {
     fn observe(&mut self, record: &Record) {
         if self.failed.is_none() {
-            self.failed = self.format.record(record, &mut self.out).err();
+            let text = text_of(record, &mut *self.format, &mut self.text);
+            self.failed = text.and_then(|text| self.out.write_all(text)).err();
         }
     }
+}
+
+/// Not generic, so that it is compiled with this crate's optimisation and not with the caller's.
+fn text_of<'a>(record: &Record, format: &mut dyn Format, text: &'a mut Vec<u8>) -> io::Result<&'a [u8]> {
+    text.clear();
+    format.record(record, text)?;
+    Ok(text)
 }
 
 #[cfg(test)]

@@ -17,10 +17,12 @@ impl<'a> Fields<'a> {
         fields
     }
 
+    #[inline]
     pub(super) fn get(&self, key: &str) -> Option<&str> {
         self.0.iter().find(|(name, _)| name == key).map(|(_, value)| &**value)
     }
 
+    #[inline]
     pub(super) fn take(&mut self, key: &str) -> Option<Cow<'a, str>> {
         self.0.iter_mut().find(|(name, _)| name == key).map(|(_, value)| std::mem::take(value))
     }
@@ -61,6 +63,7 @@ impl<'a> Visitor<'a> for &mut Fields<'a> {
 struct Text<'a>(Cow<'a, str>);
 
 impl<'a> Deserialize<'a> for Text<'a> {
+    #[inline]
     fn deserialize<D: Deserializer<'a>>(from: D) -> Result<Self, D::Error> {
         from.deserialize_any(Self::default())
     }
