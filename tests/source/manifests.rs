@@ -31,3 +31,34 @@ fn no_crate_turns_its_unit_tests_off() {
         assert!(!manifest.contains("\ntest = false"), "{folder}");
     }
 }
+
+/// The crates whose tests `.ci/run` starts by name, each with what it needs beyond Rust.
+const TESTED_APART: [(&str, &str); 4] = [
+    ("guests", "Go"),
+    ("omnipaxos", "the feature of its adapter"),
+    ("openraft", "squall-guests, which runs it"),
+    ("raft-rs", "protoc"),
+];
+
+#[test]
+fn cargo_test_runs_the_tests_of_every_crate() {
+    let read = |file: &str| fs::read_to_string(path(file)).expect("a manifest");
+    let (root, units) = (read("Cargo.toml"), read("tests/units/Cargo.toml"));
+    let defaults = root.split("default-members = [").nth(1).and_then(|rest| rest.split(']').next());
+    let defaults = defaults.expect("a list");
+
+    for entry in fs::read_dir(path("crates")).expect("a folder") {
+        let name = entry.expect("a crate").file_name().display().to_string();
+        let is_apart = TESTED_APART.iter().any(|(apart, _needs)| *apart == name);
+        if is_apart || defaults.contains(&format!("\"crates/{name}\"")) {
+            continue;
+        }
+
+        let programs = fs::read_dir(path(&format!("crates/{name}/tests"))).into_iter().flatten();
+        let programs = programs.map(|file| format!("tests/{}", file.expect("a test").file_name().display()));
+        for file in programs.chain(["src/lib.rs".into()]) {
+            let file = format!("crates/{name}/{file}");
+            assert!(units.contains(&file), "add {file} to tests/units, or its crate to `default-members`");
+        }
+    }
+}
