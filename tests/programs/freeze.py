@@ -20,7 +20,7 @@ FRONT_PAGE = "src/lib.rs"
 DOCUMENTED = {
     "front_page": FRONT_PAGE,
     "cli": "src/cli/mod.rs",
-    "testing": "crates/fuzzer/src/testing/mod.rs",
+    "testing": "crates/findings/src/testing/mod.rs",
 }
 
 # The files in examples/ that the guides point to. Of other-crates, these are the two adapters.
@@ -36,9 +36,9 @@ EXAMPLES = [
     "tokio-raft/scenarios",
 ]
 
-# The copy of the Raft on tokio needs a compiler flag, so it is a test of the example's workspace.
+# The copy of the Raft on tokio needs tokio, so it is a test of another package.
 ON_TOKIO = FOLDER / "tokio-raft/src/lib.rs"
-TOKIO_MANIFEST = Path("examples/tokio-raft/Cargo.toml")
+TOKIO_MANIFEST = Path("tests/tokio/Cargo.toml")
 
 # Tests that take more than two seconds.
 SLOW = ["a_single_partition_makes_it_forget"]
@@ -72,7 +72,7 @@ def main(commit):
     if missing:
         advice = "Add it to names.rs, or to tokio-raft/names.rs if it needs tokio."
         sys.exit(f"error: {FOLDER} lacks this code of the docs. {advice}\n" + "\n".join(missing))
-    if ON_TOKIO.exists() and str(ON_TOKIO) not in TOKIO_MANIFEST.read_text():
+    if ON_TOKIO.exists() and str(ON_TOKIO.relative_to("tests")) not in TOKIO_MANIFEST.read_text():
         advice = f"Make it a test in {TOKIO_MANIFEST}, and run it in `.ci/run tokio`."
         sys.exit(f"error: nothing builds {ON_TOKIO}. {advice}")
 

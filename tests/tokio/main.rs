@@ -1,5 +1,4 @@
-//! The tests of `squall::tokio`. They need `--cfg tokio_unstable`, so `examples/tokio-raft` builds them:
-//! run `cargo test --test bridge` there.
+//! The tests of `squall::tokio`: `cargo test --release -p squall-tokio-tests --test bridge`.
 
 mod owner;
 mod rules;

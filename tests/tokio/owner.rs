@@ -1,6 +1,6 @@
 //! Nodes without `handle` and `status`, whose one task receives messages and tells its role.
 
-use crate::toy::{PAIR, FirstNodeTask, panic_in, report, sleep_ms};
+use crate::toy::{FirstNodeTask, PAIR, panic_in, report, sleep_ms};
 use crate::unsupported::{LONG, assert_refused};
 use squall::tokio::{Bridge, Node, call, receive, send, set_status};
 use std::marker::PhantomData;

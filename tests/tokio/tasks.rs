@@ -125,7 +125,8 @@ fn the_order_of_a_hash_set_is_reported_with_its_fix() {
             send(2, number);
         }
     };
-    let message = failure_of(|| Storm::over(leaked(bridge)).scenarios("scenarios/calm.ron"));
+    let message =
+        failure_of(|| Storm::over(leaked(bridge)).scenarios("../../examples/tokio-raft/scenarios/calm.ron"));
     assert!(message.contains("the first record that differs"), "{message}");
     assert!(
         message.contains("use `BTreeMap`") && message.contains("use `tokio::time::Instant`"),

@@ -16,8 +16,7 @@
 //! | `watchdog`, `suspects` | tell mistakes of the adapter, and causes of nondeterminism |
 //!
 //! Tokio needs `--cfg tokio_unstable` to seed `select!`, to tell its next timer, and to stop at a panic.
-//! Without that flag this crate compiles, and refuses every run. So its tests, in `tests/tokio`, are built
-//! with `examples/tokio-raft`.
+//! Without that flag this crate compiles, and refuses every run. Its tests are in `tests/tokio`.
 
 #![cfg_attr(not(tokio_unstable), allow(dead_code))]
 
