@@ -21,7 +21,9 @@ pub(super) fn grouped(program: Command) -> Command {
         template += &format!("\n{header}{heading}:{header:#}\n");
         for name in names {
             let about = program.find_subcommand(name).and_then(Command::get_about).expect("a command");
-            template += &format!("  {literal}{name:<13}{literal:#}  {about}\n");
+
+            // Every start comes through here. Without `ansi`, clap would search each text for styles.
+            template += &format!("  {literal}{name:<13}{literal:#}  {}\n", about.ansi());
         }
     }
     let names = ABOUT_SQUALL.map(|name| format!("{literal}{name}{literal:#}"));
