@@ -81,7 +81,7 @@ pub(super) fn conclude(status: Status, errors: &[String]) {
             "squall",
             "the command is incomplete",
             None,
-            &Annotations::new(),
+            &Annotations::default(),
         );
     }
 }
@@ -96,7 +96,7 @@ fn replace_by_error(file: &Path, error: &str) {
 
 /// Tells CI of an error that ends the process at once.
 pub(super) fn report_broken_off(error: &str) {
-    let annotations = Annotations::new();
+    let annotations = Annotations::default();
     let cases = Cases::of_broken_off(error);
     cases.annotate(&annotations);
 
@@ -117,5 +117,5 @@ fn named_file() -> Option<PathBuf> {
             break PathBuf::from(file);
         }
     };
-    Files::new().is_free(&file, Kind::Junit).then_some(file)
+    Files::default().is_free(&file, Kind::Junit).then_some(file)
 }

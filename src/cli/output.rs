@@ -58,7 +58,7 @@ impl Output {
         if choice == ColorChoice::Never {
             Progress::forbid_escape_codes();
         }
-        Self { choice, annotations: Annotations::new(), files: Files::new(), set }
+        Self { choice, annotations: Annotations::default(), files: Files::default(), set }
     }
 
     /// Prints a result.

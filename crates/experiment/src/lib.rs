@@ -10,7 +10,7 @@
 //!
 //! `run`, `study`, `diff` and `compare` all ask [`Change`] whether a metric got better, and `ranking` names
 //! the winners of `run`, `study`, `compare` and `fuzz --vary`. Remedies, advice and the gate of failure modes
-//! use the statistics of this module, but choose by rules of their own.
+//! use the statistics of this crate, but choose by rules of their own.
 //!
 //! This crate is internal, and may change in any release. Depend on `squall` instead.
 #![expect(missing_docs, reason = "only Squall uses this crate, and many names say enough")]

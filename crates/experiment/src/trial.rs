@@ -183,7 +183,7 @@ impl Trial {
         let mut service = account.availability_since(start);
         service.latency_p50 = account.latency_since(start, 50);
 
-        let whole = Self::new(assessment, &service, squall_report::time_lagging(&assessment, plan, judges));
+        let whole = Self::new(assessment, &service, squall_report::time_lagging(assessment, plan, judges));
         let leaderless = assessment
             .elections
             .iter()

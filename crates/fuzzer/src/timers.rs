@@ -128,7 +128,7 @@ pub(crate) fn keeps_to(setting: (Duration, Timeouts), (earliest, latest): Timeou
     earliest + heartbeat >= shortest && latest <= longest + heartbeat.saturating_mul(LATE_TICKS)
 }
 
-/// Whether software with a [twofold](Timers::Twofold) range would wait longer than a finding says.
+/// Whether software with a twofold range would wait longer than a finding says.
 pub fn understates_timeouts(plan: &Plan) -> bool {
     let (shortest, longest) = plan.cluster.raft.election_timeout;
     plan.demand.is_some() && plan.cluster.implementation.is_guest() && longest < shortest.saturating_mul(2)

@@ -5,7 +5,7 @@
 //! user's files, in `written_as`. Otherwise the usual ones count.
 //!
 //! There a pattern may begin with a line that names its place, such as `# in compose.yml:4`. An item such as
-//! `# read by Compose` names the [`Tool`], [`NO_PRE_VOTE`] rules that setting out, and [`OWN_IMAGE`] says
+//! `# read by Compose` names the `Tool`, `NO_PRE_VOTE` rules that setting out, and `OWN_IMAGE` says
 //! that the files may not have all settings. `# not simulated: the memory limit` names a part of the real
 //! cluster that no run tests.
 

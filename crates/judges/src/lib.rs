@@ -5,7 +5,6 @@
 //! It is optimised, so only code that runs for each record or for each of many runs belongs here. Imports run
 //! one way: `words`, `measure`, `contracts`, `expect`, then `assess`. Sums are integers, and floats appear
 //! only in rendering.
-#![expect(missing_docs, reason = "`squall_report` reads many fields whose names say enough")]
 
 pub mod assess;
 mod contracts;

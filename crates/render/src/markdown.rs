@@ -5,7 +5,7 @@ use super::code_spans::{Piece, as_code, pieces};
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
 use super::{over_time, text, verdict_words};
-use crate::batch::summary::{implementation_option, replay_command, seeds_text, show_parts, statement};
+use crate::batch::summary::{batch_parts, implementation_suffix, replay_command, seeds_text, statement};
 use squall_core::plan::Implementation;
 use squall_experiment::batch::Batch;
 use squall_judges::format::short;
@@ -85,7 +85,7 @@ pub(crate) fn render_batch_linked(
     kind: &dyn Fn(u8) -> String,
     picture: Option<&str>,
 ) -> String {
-    let parts = show_parts(batch, kind);
+    let parts = batch_parts(batch, kind);
     let total = batch.total();
     let mut page = format!("# {}\n\n", literal(&batch.scenario));
     page += &blocks(&parts.lost_writes);
@@ -96,7 +96,7 @@ pub(crate) fn render_batch_linked(
         total.digest,
         code(&batch.file),
         seeds_text(batch),
-        implementation_option(batch)
+        implementation_suffix(batch)
     );
     page += &format!("Repeat these runs: {}\n\n", code(&replay_command(batch)));
     let in_order = [&parts.overview, &parts.tested, &parts.summary, &parts.failed, &parts.spans];

@@ -11,7 +11,7 @@ use squall_judges::{Assessment, Expected, FaultSpan, Judgement, RunVerdict};
 use std::cmp::Ordering;
 use std::fmt;
 
-/// The kind of a failure. It names the check, but not the bug: `cause` tells bugs apart.
+/// The kind of a failure. It names the check, but not the bug: `squall_findings` tells bugs apart.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Stored", into = "Stored")]
 pub enum Signature {

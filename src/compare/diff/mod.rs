@@ -5,7 +5,7 @@
 //! threads or clocks.
 //!
 //! `read` turns each run of a report into a trial, whichever release wrote it. Trials with the same seed are
-//! then compared by the rules of `experiment`.
+//! then compared by the rules of `squall_experiment`.
 
 mod compare;
 mod opening;

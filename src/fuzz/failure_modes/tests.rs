@@ -1,4 +1,4 @@
-//! The standing of rows and the verdict of a table, on constructed figures.
+//! The status of rows and the verdict of a table, on constructed figures.
 
 use super::examples::{ExampleRow, goal, id, row, under_test};
 use squall_failure_modes::{ClusterUnderTest, Demand, Excuses, RowId, verdict_of_table};

@@ -46,7 +46,7 @@ pub struct OfSeed {
     recovery: Option<Recovery>,
     election_figures: Option<ElectionFigures>,
     comparable: Option<Comparable>,
-    /// JSON has it in the form of a whole report, which `render` adds.
+    /// JSON has it in the form of a whole report, which `squall_render` adds.
     #[serde(skip)]
     pub service: ServiceFigures,
 }

@@ -16,13 +16,13 @@
 //! 1. A `grid` of `Setting`s is derived from the scenario's latencies.
 //! 2. The `search` gives each setting two `calm_trials`, without the scenario's faults: one with a `crash`
 //!    of the leader, and a `quiet` one. It begins with a few seeds, and adds more for as long as a setting
-//!    is [`promising`]. The results are a [`Tried`] for each setting.
+//!    is `promising`. The results are a `Tried` for each setting.
 //! 3. People have to weigh the two costs, so the advice shows the *front*: all settings that no other beats
 //!    in both. The `choice` of one setting prefers the closest to the present one among those that tie, so
 //!    that other seeds hardly change it.
-//! 4. That setting has to hold in a [`Rehearsal`] of the whole scenario. Short timers may suit a crash, but
+//! 4. That setting has to hold in a `Rehearsal` of the whole scenario. Short timers may suit a crash, but
 //!    not a process that often pauses.
-//! 5. The [`Recommendation`] compares that setting with other timers and with options such as pre-vote, in
+//! 5. The `Recommendation` compares that setting with other timers and with options such as pre-vote, in
 //!    the scenario with all its faults.
 //!
 //! # Which settings should a real etcd, Consul or TiKV get?
@@ -33,9 +33,9 @@
 //!
 //! # Boundaries
 //!
-//! `experiment` makes the runs and compares them. This module proposes the variants, and sets the thresholds.
-//! Functions that take its `Runner` return `None` if the runs were interrupted.
-//! Nothing here reads or writes a file, and no result depends on the number of threads or on the real time.
+//! `squall_experiment` makes the runs and compares them. This module proposes the variants, and sets the
+//! thresholds. Functions that take its `Runner` return `None` if the runs were interrupted. Nothing here
+//! reads or writes a file, and no result depends on the number of threads or on the real time.
 
 mod cost;
 mod deployment;

@@ -1,8 +1,8 @@
 //! Simulates the cluster that `squall diagnose` has found in logs and metrics.
 //!
 //! `faults` infers what happened to the members, and `scenario` writes it down with the cluster's settings
-//! and its `measured` disks. A [`Forecast`] says how many needless elections those disks cause. A
-//! [`Recurrence`] says whether the faults bring the symptom back, and **only then what would have helped**:
+//! and its `measured` disks. A `Forecast` says how many needless elections those disks cause. A
+//! `Recurrence` says whether the faults bring the symptom back, and **only then what would have helped**:
 //! advice from a scenario that misses the incident would be advice for another one.
 
 mod faults;

@@ -120,6 +120,7 @@ impl Row {
     /// None without runs.
     fn new(id: RowId, mut runs: Vec<&(u64, Observation)>, context: &Context<'_>) -> Option<Self> {
         let under_test = context.under_test;
+        let (goal, schedule) = (&under_test.goal, under_test.schedule);
         let thin_passes = |test: u64| {
             let own = runs.iter().filter(|(seed, _)| seed % under_test.seeds_per_round() == test);
             Loads::new(own.map(|(_, run)| run)).further_passes().len() as u64
@@ -161,9 +162,7 @@ impl Row {
         let mut failures = Failures::of_runs(all.iter().copied());
         if let Some(anyway) = context.normal.longest_outage_ns.filter(|_| id.is_judged_during_fault()) {
             let added = of_all_clients.typical_outage_ns.saturating_sub(anyway);
-            failures.blame_faults_for(added, |demand| {
-                under_test.goal.allowed_outage(demand, under_test.schedule)
-            });
+            failures.blame_faults_for(added, |demand| goal.allowed_outage(demand, schedule));
         }
 
         // `squall run` makes only this run, so no other can give the file a pass.
@@ -173,8 +172,7 @@ impl Row {
 
         let standing = context.excuses.standing(id, &failures, &context.calm);
         let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
-        let budget = under_test.goal.error_budget(under_test.schedule);
-        let impact = RowImpact::new(&all, &long, &context.normal, budget);
+        let impact = RowImpact::new(&all, &long, &context.normal, goal.error_budget(schedule));
         let observed = Duration::from_nanos(worst.impact.as_ref().map_or(0, |run| run.observed_ns));
         Some(Self {
             id,

@@ -17,7 +17,7 @@ pub(crate) const NOTABLE_LOSS_PPB: u64 = WHOLE / 20;
 /// With less than this share of their normal service, clients count as down.
 const DOWN: f64 = 0.25;
 
-/// A row has the course that its runs don't exceed up to this percentile, in tenths of a percent. The very
+/// A row has the grade that its runs don't exceed up to this percentile, in tenths of a percent. The very
 /// worst of many runs would differ from one table to the next.
 const USUAL_PERCENTILE: u64 = 900;
 

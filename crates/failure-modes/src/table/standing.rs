@@ -203,7 +203,7 @@ impl Excuses {
         self.accepted.contains(&row) || known.any(|missed| missed.demand.includes(demand))
     }
 
-    /// The standing of a row, given the failures of the `calm` runs, which were drawn without a fault.
+    /// The status of a row, given the failures of the `calm` runs, which were drawn without a fault.
     pub(crate) fn standing(&self, row: RowId, failures: &Failures, calm: &Failures) -> RowStatus {
         match failures.verdict {
             RunVerdict::Pass => return RowStatus::Passes,

@@ -2,7 +2,7 @@
 //!
 //! A fault that breaks an assumption of Raft waives the properties that rest on it, from its beginning on:
 //! they are examined all the same, and reported as waived rather than as a failure of the protocol. No waiver
-//! covers the loss of data itself (`report/data_safety`).
+//! covers the loss of data itself (`assess/data_safety`).
 //!
 //! Safety is always owed under these faults:
 //!

@@ -5,6 +5,7 @@
 
 pub mod acts;
 pub(crate) mod adapter_hints;
+#[expect(missing_docs, reason = "blame reads fields whose names say enough")]
 pub mod adapter_omissions;
 pub(crate) mod blocked_traffic;
 pub(crate) mod breakers;
@@ -23,7 +24,9 @@ pub(crate) mod inboxes;
 pub(crate) mod laggards;
 pub mod lags;
 pub(crate) mod leadership;
+#[expect(missing_docs, reason = "blame reads fields whose names say enough")]
 pub mod ledger;
+#[expect(missing_docs, reason = "blame reads fields whose names say enough")]
 pub(crate) mod metrics;
 pub(crate) mod obstacles;
 pub mod options_in_force;
@@ -32,6 +35,7 @@ pub mod phases;
 mod pre_votes;
 pub(crate) mod refusal_counts;
 pub(crate) mod rounds;
+#[expect(missing_docs, reason = "blame reads fields whose names say enough")]
 pub mod service;
 pub mod snapshot_transfer;
 pub(crate) mod split_brain;

@@ -310,6 +310,7 @@ fn link(link: &Link) -> String {
     text
 }
 
+/// A rate as a percentage.
 pub fn share(rate: Rate) -> String {
     // A rate is kept in binary; a few decimals give back what was written.
     let percent = format!("{:.6}", rate.as_f64() * 100.0);

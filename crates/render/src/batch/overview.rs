@@ -4,7 +4,7 @@ use super::clients::show_lost;
 use super::events::{Room, event_rows};
 use super::failures::show_failure_groups;
 use super::shares::{met_despite_outage_text, waived_explanation};
-use super::summary::{endings, implementation_option, seeds_text, show_allowance, statement};
+use super::summary::{endings, implementation_suffix, seeds_text, show_allowance, statement};
 use crate::load::Load;
 use crate::page::{FAINT, Form, Grid, ODD, Page};
 use anstyle::Style;
@@ -46,14 +46,14 @@ pub fn batch_screen(batch: &Batch, form: &Form<'_>, last_lines: &str) -> String 
         };
         page.title(
             &batch.scenario,
-            &format!("{answer}{but}  ({}{})", seeds_text(batch), implementation_option(batch)),
+            &format!("{answer}{but}  ({}{})", seeds_text(batch), implementation_suffix(batch)),
         );
         if batch.outcomes.total.runs < batch.seeds.end - batch.seeds.start {
             page.paragraph(&endings(batch), ODD);
         }
         page.package(batch.implementation);
         show_lost(&batch.lost_writes, batch.outcomes.total.runs, page);
-        overview_row(batch, page, most);
+        show_overview(batch, page, most);
 
         // The last lines say why runs have no verdict.
         let confidence = if batch.outcomes.lacking.is_some() { "" } else { confidence };
@@ -63,7 +63,7 @@ pub fn batch_screen(batch: &Batch, form: &Form<'_>, last_lines: &str) -> String 
 }
 
 /// What failed, for how long, and why. Lists are cut to about `most` items.
-pub(super) fn overview_row(batch: &Batch, page: &mut Page<'_>, most: usize) {
+pub(super) fn show_overview(batch: &Batch, page: &mut Page<'_>, most: usize) {
     if batch.excused.runs > 0 {
         page.paragraph(&waived_explanation(&batch.excused), ODD);
     }
@@ -78,11 +78,11 @@ pub(super) fn overview_row(batch: &Batch, page: &mut Page<'_>, most: usize) {
         page.paragraph(&met_despite_outage_text(met), ODD);
     }
     if most > 1 {
-        page.loads(&[("", &load_words(batch))]);
+        page.loads(&[("", &load_of(batch))]);
     }
 
     page.gap();
-    page.grid(service_words(batch, most.max(MAIN_FIGURES)));
+    page.grid(service_grid(batch, most.max(MAIN_FIGURES)));
     page.gap();
     page.grid(event_rows(batch, room, most, page.is_for_terminal()));
 
@@ -108,7 +108,7 @@ fn worst_seed(batch: &Batch) -> Option<u64> {
     }
 }
 
-pub(super) fn load_words(batch: &Batch) -> Load {
+pub(super) fn load_of(batch: &Batch) -> Load {
     Load::new(&batch.courses)
 }
 
@@ -131,7 +131,7 @@ fn median_and_worst(batch: &Batch, metric: Metric) -> Option<[String; 2]> {
     Some([series.estimate(metric).median?, series.worst?.0 as f64].map(|value| metric.text(value)))
 }
 
-fn service_words(batch: &Batch, most: usize) -> Grid {
+fn service_grid(batch: &Batch, most: usize) -> Grid {
     let row = |metric: Metric| {
         let series = batch.series(metric);
         let says_nothing = metric != CLIENT_AVAILABILITY && series.values.iter().all(|value| *value == 0);

@@ -5,7 +5,7 @@ use super::clients::{show_groups, show_lost};
 use super::elections::show_periods;
 use super::events::{Room, election_and_replication_rows, safety_text, show_faults};
 use super::intervals::range_or_why;
-use super::overview::{headline, overview_row};
+use super::overview::{headline, show_overview};
 use super::shares::{met_despite_outage_text, waived_text};
 use crate::code_spans::as_code;
 use crate::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
@@ -74,7 +74,7 @@ pub fn batch_text_with(
 
     page.title(
         &batch.scenario,
-        &format!("{}, {}{}", batch.file, seeds_text(batch), implementation_option(batch)),
+        &format!("{}, {}{}", batch.file, seeds_text(batch), implementation_suffix(batch)),
     );
     show_lost(&batch.lost_writes, batch.outcomes.total.runs, &mut page);
     page.package(batch.implementation);
@@ -103,7 +103,7 @@ pub fn batch_text_with(
 }
 
 /// The parts of the summary.
-pub(crate) fn show_parts(batch: &Batch, kind: &dyn Fn(u8) -> String) -> Parts {
+pub(crate) fn batch_parts(batch: &Batch, kind: &dyn Fn(u8) -> String) -> Parts {
     let mut failed = blocks(kind, |page| show_failures(batch, page));
     if let Some(first) = &batch.first {
         failed.push(Block::Heading("The first that failed".into(), format!("seed {}", first.seed)));
@@ -112,7 +112,7 @@ pub(crate) fn show_parts(batch: &Batch, kind: &dyn Fn(u8) -> String) -> Parts {
     }
     Parts {
         lost_writes: blocks(kind, |page| show_lost(&batch.lost_writes, batch.outcomes.total.runs, page)),
-        overview: blocks(kind, |page| overview_row(batch, page, LISTED)),
+        overview: blocks(kind, |page| show_overview(batch, page, LISTED)),
         tested: blocks(kind, |page| show_tested(batch, page)),
         summary: blocks(kind, |page| {
             page.heading("All runs", "");
@@ -156,12 +156,12 @@ pub(crate) fn statement(batch: &Batch) -> String {
 }
 
 /// The implementation as an addition to a name; empty for Squall's own.
-pub(crate) fn implementation_option(batch: &Batch) -> String {
+pub(crate) fn implementation_suffix(batch: &Batch) -> String {
     with_other(batch.implementation)
 }
 
 fn show_summary(batch: &Batch, page: &mut Page<'_>) {
-    let grid = show_figures(batch, page.room() - 55);
+    let grid = figures_grid(batch, page.room() - 55);
     let has = |why: Missing| grid.rows.iter().any(|row| row[2] == why.text());
     let (has_too_few, has_all_the_same) = (has(Missing::TooFew), has(Missing::AllTheSame));
     page.grid(if batch.each.len() < FEWEST_FOR_MEDIAN { grid.without(&[2]) } else { grid });
@@ -186,7 +186,7 @@ fn show_summary(batch: &Batch, page: &mut Page<'_>) {
 }
 
 /// The table of figures, with definitions wrapped to `room` characters.
-fn show_figures(batch: &Batch, room: usize) -> Grid {
+fn figures_grid(batch: &Batch, room: usize) -> Grid {
     let runs = batch.outcomes.total.runs;
     let average = Average::for_runs(batch.each.len());
     let statistic = average.name();

@@ -27,11 +27,13 @@ pub struct Annotations {
     failed: Cell<u64>,
 }
 
-impl Annotations {
-    pub fn new() -> Self {
+impl Default for Annotations {
+    fn default() -> Self {
         Self { wanted: is_in_actions(), failed: Cell::new(0) }
     }
+}
 
+impl Annotations {
     /// Annotates a file that can't be read as a scenario.
     pub fn bad_file(&self, file: &str, message: &str) {
         self.print("error", &[("file", file)], message);

@@ -37,7 +37,7 @@ pub(super) fn document(name: &str, cases: &[Case]) -> String {
     format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", document.into_string())
 }
 
-/// Whether a text from [`document`] has neither a failure nor an error.
+/// Whether a text from `document` has neither a failure nor an error.
 pub fn shows_pass(document: &str) -> bool {
     document.lines().nth(1).is_some_and(|root| root.contains(r#" failures="0" errors="0" "#))
 }

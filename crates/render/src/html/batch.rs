@@ -4,7 +4,7 @@ use super::tables::blocks;
 use super::{charts, page, verdict};
 use crate::batch::elections::charted_periods;
 use crate::batch::summary::{
-    causes_by_time, implementation_option, replay_command, seeds_text, show_parts, statement,
+    batch_parts, causes_by_time, implementation_suffix, replay_command, seeds_text, statement,
 };
 use crate::page::capitalised;
 use crate::times::short_ns;
@@ -15,7 +15,7 @@ use squall_judges::format::count;
 
 /// The summary as a self-contained page. `kind` names kinds of message.
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
-    let parts = show_parts(batch, kind);
+    let parts = batch_parts(batch, kind);
     let (name, periods) = charted_periods(&batch.elections);
     let statement = capitalised(&statement(batch));
     let body = html! {
@@ -45,14 +45,14 @@ pub fn picture(batch: &Batch) -> Option<String> {
 }
 
 fn title(batch: &Batch) -> String {
-    format!("{}{}, {}", batch.scenario, implementation_option(batch), seeds_text(batch))
+    format!("{}{}, {}", batch.scenario, implementation_suffix(batch), seeds_text(batch))
 }
 
 /// How to repeat the runs.
 fn origin(batch: &Batch) -> Html {
     let total = batch.total();
     html! {
-        p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (seeds_text(batch)) (implementation_option(batch)) }
+        p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (seeds_text(batch)) (implementation_suffix(batch)) }
         div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (replay_command(batch)) } }
     }
 }

@@ -33,7 +33,7 @@
 //!
 //! Nothing here knows an implementation or a planted bug, so waits inside the software, such as a full
 //! window, are no hindrances. Blame is no proof either: only a second run without a fault shows that the
-//! fault was needed (`explain/proof` in `crates/fuzzer`). `squall score` measures how often blame is right,
+//! fault was needed (`replay/proof` in `crates/findings`). `squall score` measures how often blame is right,
 //! and so tests the thresholds of these modules.
 
 mod backlogs;

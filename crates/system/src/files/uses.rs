@@ -58,9 +58,9 @@ pub struct Files {
 /// A device and the number of a file on it.
 type Number = (u64, u64);
 
-impl Files {
+impl Default for Files {
     /// No file yet but the standard streams.
-    pub fn new() -> Self {
+    fn default() -> Self {
         let streams = [of_stream(io::stdout()), of_stream(io::stderr())]
             .into_iter()
             .flatten()
@@ -75,7 +75,9 @@ impl Files {
             claims: RefCell::default(),
         }
     }
+}
 
+impl Files {
     /// Reads a text of at most `limit` bytes; `what` names the kind of text in messages.
     ///
     /// # Errors
@@ -345,7 +347,7 @@ mod tests {
         fs::write(&first, "").expect("written");
         fs::hard_link(&first, &second).expect("linked");
 
-        let files = Files::new();
+        let files = Files::default();
         files.note(&first, Use::Writes("--out".into()));
         assert!(files.has(&second));
 

@@ -50,7 +50,7 @@ pub struct Request {
     pub needs_all_seeds: bool,
     /// Whether the table of all timers is shown.
     pub needs_table: bool,
-    /// Whether to compare only timers, and make no [`Recommendation`] for the scenario with its faults.
+    /// Whether to compare only timers, and make no `Recommendation` for the scenario with its faults.
     pub is_calm: bool,
     /// How often a day the leader is assumed to stall for over a second.
     pub stalls_per_day: f64,

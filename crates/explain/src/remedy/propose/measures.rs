@@ -2,7 +2,7 @@
 //! changed.
 //!
 //! Other options of the protocol and other timers are always proposed, by `options_and_timers`. Everything
-//! else is aimed at the [`Suspects`], which are what the run's blame names: `settings` changes blamed
+//! else is aimed at the `Suspects`, which are what the run's blame names: `settings` changes blamed
 //! settings, `by_hand` acts on blamed nodes, and `repairs` ends their faults. `put_off` and `schedule` change
 //! the times of the operator's own work, `placement` moves the leader, `alignment` makes nodes alike,
 //! `operations` guard routine work, and `safeguards` protect the rules.

@@ -1,6 +1,6 @@
 //! Proposes the remedies that are worth a try in any run: options of the protocol, and other timers.
 //!
-//! [`Proposals::add`] takes the kind of a remedy, its name, its cost, and a closure that changes a copy of
+//! `Proposals::add` takes the kind of a remedy, its name, its cost, and a closure that changes a copy of
 //! the plan. It drops changes that do nothing or are invalid.
 
 use super::measures::{Kind, Measure, Remedy, option_remedies};

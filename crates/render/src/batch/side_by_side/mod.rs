@@ -4,7 +4,7 @@ mod pairwise;
 mod varied;
 
 use super::events::safety_text;
-use super::overview::load_words;
+use super::overview::load_of;
 use super::summary::replay_command;
 use super::sweep::{SweepReport, opening};
 use crate::code_spans::as_code;
@@ -171,7 +171,7 @@ impl SideBySide {
     /// Takes the summary of the scenario that was added last, its `plan`, and that of the `first` scenario.
     pub fn complete(&mut self, batch: &Batch, plan: &Plan, first: &Plan) {
         if let Some(row) = self.rows.last_mut() {
-            (row.changes, row.load) = (changes(first, plan), load_words(batch));
+            (row.changes, row.load) = (changes(first, plan), load_of(batch));
             row.is_unrelated = !are_variants(first, plan);
             row.safety = safety_text(batch);
             row.tested = batch.tested.iter().cloned().chain([tested::seeds(batch.seeds.clone())]).collect();

@@ -135,7 +135,7 @@ impl SideBySide {
         self.unsafe_runs(page, most);
         for row in self.rows.iter().filter(|row| row.has_failed).take(most) {
             show_failure_groups(&row.failures, &format!(" of {}", row.name), 1, page);
-            if let Some(words) = row.allowance.and_then(|allowance| allowance_words(allowance)) {
+            if let Some(words) = row.allowance.and_then(allowance_words) {
                 page.paragraph(&words, Style::new());
             }
         }
