@@ -50,7 +50,7 @@ jobs:
           path: |
             /usr/local/cargo/registry
             ~/.cache/squall/builds-*.tar
-          key: checks-1.100.1-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
+          key: checks-1.100.1-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml', '.cargo/config.toml') }}
       - run: .ci/run ${{ inputs.parts }}
   # A scenario and a seed must give the same run on every system.
   digests:

@@ -1,5 +1,5 @@
 //! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in the other
-//! crates, and that the map shows the tree. Cargo checks the order of the crates.
+//! crates, the order of the crates, and that the map shows the tree.
 //!
 //! Every path that the sources name counts, in `use` lines and inline.
 
@@ -454,5 +454,55 @@ fn the_modules_that_the_map_points_to_exist() {
         let exists = |it: PathBuf| it.exists() || it.with_extension("rs").exists();
         let is_there = exists(path(name)) || exists(path(&format!("crates/{first}/src/{rest}")));
         assert!(is_there, "ARCHITECTURE.md points to `{name}`");
+    }
+}
+
+/// The folders that begin the lines of the map, in their order.
+fn crates_of_the_map() -> Vec<&'static str> {
+    let tree = MAP.split("## The map").nth(1).and_then(|it| it.split("```").nth(1)).expect("the tree");
+    let names = tree.lines().flat_map(|line| line.split("  ").next().unwrap_or_default().split_whitespace());
+    names.filter(|name| name.starts_with("crates/") || ["scenarios", "src"].contains(name)).collect()
+}
+
+fn manifest_of(folder: &str) -> String {
+    let folder = if folder == "src" { "" } else { folder };
+    fs::read_to_string(path(folder).join("Cargo.toml")).expect("a manifest")
+}
+
+fn package_in(manifest: &str) -> &str {
+    manifest.lines().find_map(|line| line.strip_prefix("name = ")).expect("a name").trim_matches('"')
+}
+
+#[test]
+fn a_crate_depends_only_on_those_above_it_in_the_map() {
+    let mut above = Vec::new();
+    for folder in crates_of_the_map() {
+        let manifest = manifest_of(folder);
+        let (_, own) = manifest.split_once("[package]").expect("a package");
+        let (own, _) = own.split_once("\n[lints").expect("lints");
+
+        let used = own.lines().filter(|line| line.starts_with("squall"));
+        for name in used.filter_map(|line| line.split(['.', ' ']).next()) {
+            assert!(above.iter().any(|other| other == name), "{folder} uses {name}, which is not above it");
+        }
+        above.push(package_in(&manifest).to_owned());
+    }
+    assert!(above.len() > 20, "{above:?}");
+}
+
+#[test]
+fn only_the_crates_that_the_map_names_are_optimised() {
+    let section = MAP.split("### What is optimised").nth(1).and_then(|rest| rest.split("\n\n").nth(1));
+    let (section, profiles) = (section.expect("a paragraph"), manifest_of("src"));
+    let release =
+        profiles.split("[profile.release.package]").nth(1).and_then(|rest| rest.split("\n\n").next());
+    let release = release.expect("a profile");
+
+    // These hold data, macros and features.
+    let exempt = ["scenarios", "crates/language-macros", "crates/workspace-hack"];
+    for folder in crates_of_the_map().into_iter().filter(|folder| !exempt.contains(folder)) {
+        let is_named = section.contains(&format!("`{}`", folder.trim_start_matches("crates/")));
+        let is_plain = release.contains(&format!("\n{}.opt-level = 0\n", package_in(&manifest_of(folder))));
+        assert_ne!(is_named, is_plain, "{folder}");
     }
 }

@@ -32,6 +32,16 @@ fn no_crate_turns_its_unit_tests_off() {
     }
 }
 
+/// The root's file also applies in the example, and would hide a mistake there.
+#[test]
+fn the_example_on_tokio_sets_the_flag_itself() {
+    let settings = |folder: &str| {
+        let text = fs::read_to_string(path(folder).join(".cargo/config.toml")).expect("a file");
+        Vec::from_iter(text.lines().filter(|line| !line.starts_with('#')).map(String::from))
+    };
+    assert_eq!(settings("examples/tokio-raft"), settings(""));
+}
+
 /// The crates whose tests `.ci/run` starts by name, each with what it needs beyond Rust.
 const TESTED_APART: [(&str, &str); 4] = [
     ("guests", "Go"),
